@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Registry, rules};
 use camfort_inputs::Inputs;
-use camfort_lints::{axes, loops, parallel, twins, undefined};
+use camfort_lints::{axes, calls, loops, parallel, twins, undefined};
 use camfort_project::analysis::Analysis;
 use camfort_requires::Requires;
 use camfort_shapes::Shapes;
@@ -26,6 +26,7 @@ pub const RULES: Registry = Registry::new(&[
     loops::RULES,
     undefined::RULES,
     parallel::RULES,
+    calls::RULES,
 ])
 .with_retired(axes::RETIRED);
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Levels, Registry, Rule};
 use camfort_lints::axes::{Axes, ProgramAxes, StatedAxes};
+use camfort_lints::calls::{Calls, FileSignatures};
 use camfort_lints::context::FileContext;
 use camfort_lints::{FILE_FAMILIES, Family, ProgramFamily};
 use camfort_project::analysis::{Analysis, AnalysisState, Context, Session};
@@ -54,6 +55,7 @@ pub struct Lint {
     arrays: ArrayRules,
     calls: FailingCalls,
     axes: Axes,
+    arguments: Calls,
     program: Arc<ProgramModel>,
 }
 
@@ -78,20 +80,28 @@ impl Analysis for Lint {
             arrays: ArrayRules(AnalysisState::new(shapes)),
             calls: FailingCalls(AnalysisState::new(requires)),
             axes: Axes::new(axes),
+            arguments: Calls::default(),
             program: Arc::default(),
         }
     }
 
     /// Collects the whole-program information for all rule families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(self.axes.rules(), path));
-        let program = Arc::new(if needs_axes {
-            let files = collector.collect(&|view| (FileModel::collect(view), Axes::collect(view)));
-            self.axes.solve(&files.parts(|(_, axes)| axes));
-            ProgramModel::solve(&files.parts(|(model, _)| model), collector.project())
+        let paths = collector.project().paths();
+        let is_on = |family: &dyn Family| paths.iter().any(|path| self.levels.is_any_on(family.rules(), path));
+        let needs_axes = is_on(&self.axes);
+        let program = if needs_axes || is_on(&self.arguments) {
+            let files = collector
+                .collect(&|view| (FileModel::collect(view), Axes::collect(view), FileSignatures::collect(view)));
+            if needs_axes {
+                self.axes.solve(&files.parts(|(_, axes, _)| axes));
+            }
+            let program = Arc::new(ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project()));
+            self.arguments = Calls::new(Arc::clone(&program), &files.parts(|(.., signatures)| signatures));
+            program
         } else {
-            ProgramModel::new(collector)
-        });
+            Arc::new(ProgramModel::new(collector))
+        };
         self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
         self.calls.0.analysis_mut().set_program(Arc::clone(&program));
         self.program = program;
@@ -159,12 +169,12 @@ impl Lint {
     }
 
     /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
-    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 3] {
+    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 4] {
         let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
         if is_on(&self.arrays) && is_on(&self.calls) && view.configuration().is_primary() {
             context.summaries.of_view(view);
         }
-        [&self.arrays, &self.calls, &self.axes]
+        [&self.arrays, &self.calls, &self.axes, &self.arguments]
     }
 
     /// Runs the families that need facts from other files.

@@ -1,11 +1,12 @@
 //! The interface for rules, and the rule families of `lint` that need no symbolic execution: [`loops`] (L), [`twins`]
-//! (T), [`parallel`] (P), [`undefined`] (U) and [`axes`] (X). [`replacements`] checks the fixes that they suggest,
-//! and [`consequence`] lowers the findings of any family that cannot change a result.
+//! (T), [`parallel`] (P), [`undefined`] (U), [`calls`] (C) and [`axes`] (X). [`replacements`] checks the fixes that
+//! they suggest, and [`consequence`] lowers the findings of any family that cannot change a result.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Family`] and
 //! [`context`], and then read [`loops`], the simplest family.
 
 pub mod axes;
+pub mod calls;
 pub mod consequence;
 pub mod context;
 mod family;

@@ -1,4 +1,4 @@
-//! Rule A009: checks that the buffers in MPI and BLAS calls are large enough for the element counts that are passed.
+//! Rule A009: checks that the buffers in MPI, BLAS and LAPACK calls are large enough for the counts that are passed.
 
 use camfort_math::symbolic::{Condition, constant};
 use camfort_project::program::calls::{CallForm, CallResolution};
@@ -10,14 +10,15 @@ use super::invocation::storage;
 use super::rules;
 use crate::forward::{Amount, Point, ProcedureCall, Subject};
 
-/// The unit in which a buffer's count is measured. Each variant holds the position of the argument that specifies the
-/// unit.
+/// The unit in which a buffer's count is measured. A number is the position of the argument that specifies the unit.
 #[derive(Clone, Copy)]
 enum CountUnit {
     /// Values of an MPI datatype.
     Datatype(usize),
     /// Elements that are a BLAS increment apart.
     Increment(usize),
+    /// Consecutive elements.
+    Element,
 }
 
 /// The positions, from 0, of a buffer and its count in an argument list, and the unit of the count.
@@ -43,18 +44,39 @@ fn buffers(name: &str) -> &'static [BufferArguments] {
     }
 }
 
+/// LAPACK procedures without their type letter. Each group has the number of arguments after LWORK in its real and in
+/// its complex versions.
+const AFTER_LWORK: &[(&str, [usize; 2])] = &[
+    ("gebrd gehrd gelqf gels geqlf geqrf gerqf getri ggglm gglse hesv hetrd hetrf hseqr sysv sytrd sytrf", [1, 1]),
+    ("orgbr orghr orglq orgqr orgtr ormbr ormlq ormqr ormtr ungbr unghr unglq ungqr ungtr unmlq unmqr unmtr", [1, 1]),
+    ("geev gelss gelsy geqp3 gesvd ggev heev hegv syev sygv", [1, 2]),
+    ("geevx hesvx sysvx", [2, 2]),
+    ("gees gelsd gesdd gesvdx gges", [2, 3]),
+    ("ggevx heevx hegvx syevx sygvx", [3, 4]),
+    ("hbevd heevd heevr hegvd hpevd hpgvd sbevd spevd spgvd stedc stevd stevr syevd syevr sygvd", [3, 5]),
+];
+
+/// Returns the positions of WORK and LWORK in a call of the LAPACK procedure `name` with `count` arguments.
+fn work_array(name: &str, count: usize) -> Option<BufferArguments> {
+    let untyped = name.strip_prefix(['s', 'd', 'c', 'z'])?;
+    let (_, after) = AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|listed| listed == untyped))?;
+    let work = count.checked_sub(after[usize::from(name.starts_with(['c', 'z']))] + 2)?;
+    Some((work, work + 1, CountUnit::Element))
+}
+
 impl ObligationCollector {
-    /// Adds the obligations on buffer sizes for a call of an MPI or BLAS procedure that the project does not define.
+    /// Adds the obligations on buffer sizes for a call of MPI, BLAS or LAPACK. The project may contain the library.
     pub(super) fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         let name = call.site.name;
-        let is_library =
-            matches!(call.site.resolution, CallResolution::Library(_)) || call.site.form == CallForm::Undeclared;
-        if buffers(name).is_empty() || !is_library || call.site.has_keywords() {
+        let is_library = matches!(call.site.resolution, CallResolution::Library(_))
+            || call.site.form == CallForm::Undeclared
+            || call.site.external == Some(name);
+        if !is_library || call.site.has_keywords() {
             return;
         }
         let arguments: Vec<&Expression> =
             call.site.arguments.iter().map_while(|argument| argument.expression()).collect();
-        for &buffer in buffers(name) {
+        for &buffer in buffers(name).iter().chain(&work_array(name, arguments.len())) {
             self.buffer(point, name, &arguments, buffer);
         }
     }
@@ -75,17 +97,17 @@ impl ObligationCollector {
         }
         let element = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference)?;
         let count = point.integer(count);
+        let has_type = is_complex(element) == procedure.trim_start_matches('i').starts_with(['c', 'z']);
         let needed = match unit {
             CountUnit::Datatype(at) if is_whole_elements(&point.text(arguments.get(at)?.span), element) => {
                 count.clone()
             }
-            CountUnit::Increment(at)
-                if is_complex(element) == procedure.trim_start_matches('i').starts_with(['c', 'z']) =>
-            {
+            CountUnit::Element if has_type => count.clone(),
+            CountUnit::Increment(at) if has_type => {
                 let increment = point.integer(arguments.get(at)?).as_constant()?.checked_abs()?;
                 count.clone().checked_add_constant(-1)?.checked_mul(increment)?.checked_add_constant(1)?
             }
-            CountUnit::Datatype(_) | CountUnit::Increment(_) => return None,
+            CountUnit::Datatype(_) | CountUnit::Increment(_) | CountUnit::Element => return None,
         };
         let available = storage(point, buffer)?;
         let extents = point.shape(buffer).unwrap_or_default();

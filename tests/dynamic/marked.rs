@@ -31,6 +31,7 @@ fn unasserted_reasons() -> Result<(), Failed> {
     let families = [
         ("", Harmless::IDENTIFIERS),
         ("A", camfort_shapes::REASONS),
+        ("C", camfort_lints::calls::REASONS),
         ("I", camfort_inputs::REASONS),
         ("L", camfort_lints::loops::REASONS),
         ("P", camfort_lints::parallel::REASONS),

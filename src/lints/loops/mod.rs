@@ -17,10 +17,13 @@ mod range;
 mod reasons;
 mod rules;
 mod stale;
-mod swapped;
+pub(crate) mod swapped;
 mod unit;
 
 pub use rules::RULES;
+pub(crate) use rules::SWAPPED_ARGUMENTS;
+
+use std::sync::LazyLock;
 
 use camfort_diagnostics::{Finding, Rule};
 use camfort_syntax::forms;
@@ -34,19 +37,21 @@ use unit::LoopUnit;
 /// The identifiers of the reasons that can lower a finding of this family.
 pub const REASONS: &[&str] = reasons::LoopReason::IDENTIFIERS;
 
-/// The L rules.
+/// The L rules, except L007. That rule needs other files, so [`Calls`](crate::calls::Calls) runs it.
 #[derive(Debug)]
 pub struct Loops;
 
 impl Family for Loops {
     fn rules(&self) -> &'static [&'static Rule] {
-        RULES
+        static OWN: LazyLock<Vec<&Rule>> =
+            LazyLock::new(|| RULES.iter().copied().filter(|&rule| *rule != SWAPPED_ARGUMENTS).collect());
+        &OWN
     }
 
     fn check(&self, context: &FileContext<'_>) -> Vec<Finding> {
         let file = LoopFile::new(context);
         let ranges = RangeCounts::new(&file);
-        let (mut findings, mut duplicates, mut swaps) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut findings, mut duplicates) = (Vec::new(), Vec::new());
         let (repeated, new): (Vec<_>, Vec<_>) = context.procedures().partition(|it| it.repeats_primary());
         for procedure in new {
             let unit = LoopUnit::new(&file, procedure);
@@ -55,17 +60,14 @@ impl Family for Loops {
             findings.extend(range::findings(&unit, &ranges));
             duplicates.extend(duplicate::duplicates(&unit));
             findings.extend(overwritten::findings(&unit));
-            swaps.extend(swapped::swapped_calls(&unit));
         }
         // Whether these slips are a convention depends on the whole file.
-        if !(duplicates.is_empty() && swaps.is_empty()) {
+        if !duplicates.is_empty() {
             for unit in repeated.into_iter().map(|procedure| LoopUnit::new(&file, procedure)) {
                 duplicates.extend(duplicate::duplicates(&unit));
-                swaps.extend(swapped::swapped_calls(&unit));
             }
         }
         findings.extend(duplicate::findings(&file, duplicates));
-        findings.extend(swapped::findings(&swaps));
         findings
     }
 }

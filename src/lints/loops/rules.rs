@@ -257,15 +257,15 @@ end subroutine
 };
 
 /// The rule L007, `swapped-arguments`.
-pub(super) static SWAPPED_ARGUMENTS: Rule = Rule {
+pub(crate) static SWAPPED_ARGUMENTS: Rule = Rule {
     code: "L007",
     name: "swapped-arguments",
     explanation: "\
 **What it does.** Reports two actual arguments of the same type whose names suggest that they are swapped, as when
 `f(width, height)` is called as `f(height, width)`. It does not report recursive calls, symmetric procedures, calls
 that the same unit also makes in the declared order, or an exchange that a file makes three times or more. The finding
-is a note where the names suggest a deliberate transposition, such as `nx` and `ny`. The procedure must be in a module,
-have an interface, or be in the same file.
+is a note where the names suggest a deliberate transposition, such as `nx` and `ny`. Three or more arguments that take
+each other's places are reported too. The procedure must be in the project or have an interface.
 
 **Why it matters.** The compiler cannot notice the exchange, because the types agree.",
     bad_example: Example::File(

@@ -2,20 +2,17 @@
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::SymbolId;
-use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::visit::{walk_expressions, walk_references};
-use camfort_syntax::{
-    Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, StatementKind, declarative,
-};
+use camfort_syntax::{Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, declarative};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{LoopFile, SlipSite};
 use super::forms::{as_name, as_reference};
 use super::reasons::LoopReason;
 use super::rules::SWAPPED_ARGUMENTS;
-use super::unit::LoopUnit;
-use crate::context::Mention;
+use crate::calls::ResolvedCall;
+use crate::context::ProcedureContext;
 
 /// Sets of words in argument names, such as words for axes, directions and buffers. A caller may deliberately swap
 /// arguments whose names differ in these words.
@@ -41,59 +38,62 @@ const EXCHANGEABLE: &[&[&str]] = &[
 const MIN_CONVENTION: usize = 3;
 
 /// A call of a procedure whose dummy arguments are known.
-struct NamedCall<'t> {
+struct NamedCall<'f, 't> {
+    resolved: &'f ResolvedCall<'f, 't>,
     statement: StatementId,
     callee: SymbolId,
-    dummies: Vec<&'t str>,
+    dummies: Vec<&'f str>,
     /// The arguments without keywords.
-    arguments: Vec<&'t Argument>,
+    arguments: Vec<&'f Argument>,
     /// For each positional argument, the position of the dummy argument with the same name.
     namesakes: Vec<Option<usize>>,
 }
 
 /// A finding on a call, with the names of the two dummy arguments that the call exchanges.
-pub(super) struct SwappedCall {
+pub(crate) struct SwappedCall {
     dummies: [String; 2],
     finding: Finding,
 }
 
 /// Returns the L007 findings on the calls of a whole file. An exchange that recurs exploits a symmetry.
-pub(super) fn findings(calls: &[SwappedCall]) -> impl Iterator<Item = Finding> {
+pub(crate) fn findings(calls: &[SwappedCall]) -> impl Iterator<Item = Finding> {
     let mut counts: FxHashMap<&[String; 2], usize> = FxHashMap::default();
     calls.iter().for_each(|call| *counts.entry(&call.dummies).or_default() += 1);
     calls.iter().filter(move |call| counts[&call.dummies] < MIN_CONVENTION).map(|call| call.finding.clone())
 }
 
 /// Returns the calls of a unit that seem to exchange two arguments.
-pub(super) fn swapped_calls(unit: &LoopUnit<'_, '_>) -> Vec<SwappedCall> {
-    let calls: Vec<NamedCall<'_>> =
-        unit.mentions.all().iter().filter_map(|mention| named_call(unit, mention)).collect();
+pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<SwappedCall> {
+    let calls = Vec::from_iter(calls.iter().filter_map(named_call));
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
     let mut in_place = FxHashSet::default();
     for call in &calls {
         let matching = (0..call.arguments.len()).filter(|&index| call.namesakes[index] == Some(index));
         in_place.extend(matching.map(|index| (call.callee, index)));
     }
-    let report = |call: &NamedCall<'_>| {
-        let pairs = swapped_pairs(unit.file, call);
-        let &(left, right) = pairs.first()?;
-        let is_deliberate = in_place.contains(&(call.callee, left)) || is_symmetric(unit.file, call, left, right);
+    let report = |call: &NamedCall<'_, '_>| {
+        let cycles = cycles(call);
+        let &[left, right, ..] = cycles.first()?.as_slice() else { return None };
         let dummies = [left, right].map(|position| call.dummies[position].to_owned());
-        (!is_deliberate).then(|| SwappedCall { dummies, finding: finding(unit.file, call, &pairs) })
+        let commutes = |callee| call.resolved.inspect(callee, |body| Some(is_symmetric(body, &dummies))) == Some(true);
+        let is_deliberate =
+            in_place.contains(&(call.callee, left)) || call.resolved.callees.iter().copied().any(commutes);
+        (!is_deliberate).then(|| SwappedCall { dummies, finding: finding(call, &cycles) })
     };
     calls.iter().filter_map(report).collect()
 }
 
-fn named_call<'t>(unit: &LoopUnit<'_, 't>, mention: &Mention<'t>) -> Option<NamedCall<'t>> {
-    let file = unit.file;
-    let [part] = mention.reference.parts.as_slice() else { return None };
+fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f, 't>> {
+    let (site, tree) = (resolved.site, resolved.caller.file.tree());
+    let [part] = site.reference?.parts.as_slice() else { return None };
     let items = &part.lists.first().filter(|list| list.items.len() > 1)?.items;
-    let callee = file.resolved.symbol(mention.symbol);
-    let dummies: Vec<&str> = match callee.kind.interface() {
+    let mut lists =
+        resolved.callees.iter().map(|it| Vec::from_iter(it.dummies.iter().map(|dummy| dummy.name.as_str())));
+    let dummies: Vec<&str> = match site.interface {
         Some(interface) => interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect(),
-        None => file.procedures.dummies_of(mention.symbol)?.into_iter().map(|(name, _)| name).collect(),
+        None => lists.next().filter(|first| lists.all(|other| other == *first))?,
     };
-    let is_recursive = file.tree.unit_name(unit.flow.unit) == Some(callee.name);
+    let is_recursive = site.known().and_then(|callee| callee.own_unit()) == Some(resolved.caller.id);
     if is_recursive || items.len() > dummies.len() {
         return None;
     }
@@ -101,28 +101,30 @@ fn named_call<'t>(unit: &LoopUnit<'_, 't>, mention: &Mention<'t>) -> Option<Name
     let arguments: Vec<&Argument> = items.iter().take_while(|item| item.keyword.is_none()).collect();
     let namesake = |argument: &&Argument| {
         let name = as_reference(argument.expression()?)?.parts.last()?.name.name;
-        positions.get(file.tree.names.text(name)).copied()
+        positions.get(tree.names.text(name)).copied()
     };
     let namesakes = arguments.iter().map(namesake).collect();
-    let statement = unit.flow.statements[mention.position];
-    Some(NamedCall { statement, callee: mention.symbol, dummies, arguments, namesakes })
+    Some(NamedCall { resolved, statement: site.statement, callee: site.symbol?, dummies, arguments, namesakes })
 }
 
-/// Returns the pairs of positions whose actual arguments have the same type and are each named like the other's dummy
-/// argument.
-fn swapped_pairs(file: &LoopFile<'_>, call: &NamedCall<'_>) -> Vec<(usize, usize)> {
-    let type_of = |index: usize| {
+/// Returns the cycles of positions whose actual arguments have the same type and are each named like the dummy argument
+/// at the next position. Most cycles are pairs.
+fn cycles(call: &NamedCall<'_, '_>) -> Vec<Vec<usize>> {
+    let file = call.resolved.caller.file;
+    let type_of = |&index: &usize| {
         let reference = as_reference(call.arguments[index].expression()?)?;
-        Some(file.resolved.type_of(file.tree, call.statement, reference)?.base)
+        Some(file.names().type_of(file.tree(), call.statement, reference)?.base)
     };
-    let partner = |(left, &right): (usize, &Option<usize>)| {
-        let right = right.filter(|&right| right > left && call.namesakes.get(right) == Some(&Some(left)))?;
-        let is_meaningful = call.dummies[left].len() > 1 && call.dummies[right].len() > 1;
+    let next = |&index: &usize| call.namesakes.get(index).copied().flatten().filter(|&next| next != index);
+    let cycle_from = |first: usize| {
+        next(&first)?;
+        let positions = std::iter::successors(Some(first), |index| next(index).filter(|&next| next > first));
+        let cycle = Vec::from_iter(positions.take(call.namesakes.len()));
+        let is_meaningful = next(cycle.last()?) == Some(first) && cycle.iter().all(|&at| call.dummies[at].len() > 1);
         // A type is unknown if a module is missing, but the compiler has then checked the interface.
-        let is_one_type = type_of(left).zip(type_of(right)).is_none_or(|(left, right)| left == right);
-        (is_meaningful && is_one_type).then_some((left, right))
+        (is_meaningful && FxHashSet::from_iter(cycle.iter().filter_map(type_of)).len() <= 1).then_some(cycle)
     };
-    call.namesakes.iter().enumerate().filter_map(partner).collect()
+    (0..call.namesakes.len()).filter_map(cycle_from).collect()
 }
 
 /// Tests whether two names denote roles that a caller may exchange on purpose, such as `nx` and `ny`, `p1` and `p2`, or
@@ -140,27 +142,22 @@ fn are_exchangeable(left: &str, right: &str) -> bool {
 }
 
 /// Tests whether a dummy argument is an output: it has INTENT(OUT) or INTENT(INOUT), or it has no INTENT and is
-/// assigned in this file.
-fn is_result(file: &LoopFile<'_>, call: &NamedCall<'_>, index: usize) -> bool {
-    let interface = file.resolved.symbol(call.callee).kind.interface();
+/// assigned.
+fn is_result(call: &NamedCall<'_, '_>, index: usize) -> bool {
+    let interface = call.resolved.site.interface;
     if let Some(intent) = interface.and_then(|interface| interface.dummies.get(index)?.properties.intent) {
         return intent != Intent::In;
     }
-    let Some(ProcedureLocation::Here(callee)) = file.procedures.location(call.callee) else { return false };
-    let name = file.tree.names.get(call.dummies[index]);
-    file.procedures.statements(callee).iter().any(|&id| {
-        matches!(file.tree.statements[id].kind.executed(),
-            StatementKind::Assignment { target, .. } if Some(target.parts[0].name.name) == name)
-    })
+    call.resolved.callees.iter().any(|callee| callee.dummies.get(index).is_some_and(|dummy| dummy.is_assigned))
 }
 
-/// Tests whether a procedure of this file uses two dummy arguments only together, in commutative operations.
-fn is_symmetric(file: &LoopFile<'_>, call: &NamedCall<'_>, left: usize, right: usize) -> bool {
-    let Some(ProcedureLocation::Here(callee)) = file.procedures.location(call.callee) else { return false };
+/// Tests whether a procedure uses two dummy arguments only together, in commutative operations.
+fn is_symmetric(callee: ProcedureContext<'_, '_>, dummies: &[String; 2]) -> bool {
+    let file = &LoopFile::new(callee.file);
     let names = &file.tree.names;
-    let pair = [call.dummies[left], call.dummies[right]].map(|dummy| names.get(dummy));
+    let pair = dummies.each_ref().map(|dummy| names.get(dummy));
     let (mut uses, mut commuting) = (0, 0);
-    for &id in file.procedures.statements(callee) {
+    for &id in callee.statements() {
         let kind = &file.tree.statements[id].kind;
         if matches!(kind, declarative!()) {
             continue;
@@ -187,28 +184,36 @@ fn commutative_operands<'e>(file: &LoopFile<'_>, id: StatementId, expression: &'
     file.extremum_arguments(id, reference)
 }
 
-fn finding(file: &LoopFile<'_>, call: &NamedCall<'_>, pairs: &[(usize, usize)]) -> Finding {
-    let (id, (left, right)) = (call.statement, pairs[0]);
+fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
+    let (file, cycle) = (&LoopFile::new(call.resolved.caller.file), &cycles[0]);
+    let (id, left, right, is_pair) = (call.statement, cycle[0], cycle[1], cycle.len() == 2);
     let (first, second) = (call.arguments[left].span, call.arguments[right].span);
-    let doubt = if pairs.len() > 1 {
+    let doubt = if is_pair && cycles.len() > 1 {
         Some(LoopReason::SeveralPairs)
-    } else if are_exchangeable(call.dummies[left], call.dummies[right]) {
+    } else if cycle
+        .iter()
+        .zip(cycle[1..].iter().chain([&left]))
+        .any(|(&one, &next)| are_exchangeable(call.dummies[one], call.dummies[next]))
+    {
         Some(LoopReason::ExchangeableNames)
     } else {
-        (is_result(file, call, left) != is_result(file, call, right)).then_some(LoopReason::InputAndResult)
+        (is_result(call, left) != is_result(call, right)).then_some(LoopReason::InputAndResult)
     };
     let callee = file.tree.names.text(file.resolved.symbol(call.callee).name);
     let (one, other) = (file.quote(id, first), file.quote(id, second));
-    let message = format!("Arguments '{one}' and '{other}' of '{callee}' seem to be swapped");
+    let fault = if is_pair { "swapped" } else { "out of order, along with others" };
+    let message = format!("Arguments '{one}' and '{other}' of '{callee}' seem to be {fault}");
     let slip = SlipSite { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
     let mut finding = file.finding(&SWAPPED_ARGUMENTS, doubt, slip, message);
     for subject in [&one, &other, callee] {
         finding.concerns(subject);
     }
-    file.add_evidence(&mut finding, second, format!("passed as '{}'", call.dummies[right]));
+    for &at in &cycle[1..] {
+        file.add_evidence(&mut finding, call.arguments[at].span, format!("passed as '{}'", call.dummies[at]));
+    }
     let both = Span::new(first.start, second.end);
     let location = file.location(both);
-    if pairs.len() == 1 && location.start.line == location.end.line {
+    if is_pair && cycles.len() == 1 && location.start.line == location.end.line {
         let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
         file.suggest(&mut finding, id, both, format!("{}{between}{}", file.text(id, second), file.text(id, first)));
     } else {

@@ -108,7 +108,8 @@ pub(crate) static COUNT_EXCEEDS_BUFFER: Rule = Rule {
     explanation: "\
 **What it does.** Reports a call of MPI or of a BLAS vector procedure whose count argument requires more elements than
 the buffer has. An MPI call is checked if its datatype is a predefined one that matches the type of the buffer.
-Point-to-point receives are not checked, because their count is only an upper limit.
+Point-to-point receives are not checked, because their count is only an upper limit. The rule also reports a call of
+LAPACK whose LWORK exceeds the size of WORK. The libraries may be part of the project.
 
 **Why it matters.** The library reads or overwrites memory beyond the array. Run-time bounds checks do not cover
 libraries.",

@@ -27,10 +27,13 @@ impl ArgumentFit {
 
 /// The types of the expressions of one statement.
 #[derive(Clone, Copy)]
-pub(super) struct StatementTypes<'t> {
-    pub(super) tree: &'t Tree,
-    pub(super) resolved: &'t Resolved,
-    pub(super) statement: StatementId,
+pub struct StatementTypes<'t> {
+    /// The syntax tree of the file.
+    pub tree: &'t Tree,
+    /// The resolved names of the file.
+    pub resolved: &'t Resolved,
+    /// The statement that contains the expressions.
+    pub statement: StatementId,
 }
 
 impl StatementTypes<'_> {
@@ -108,7 +111,7 @@ impl StatementTypes<'_> {
     }
 
     /// Returns the type of an expression, if declarations and the rules for intrinsic operations determine it.
-    pub(super) fn type_of(self, expression: &Expression) -> Option<SymbolType> {
+    pub fn type_of(self, expression: &Expression) -> Option<SymbolType> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => Some(SymbolType::plain(match literal.kind {
                 LiteralKind::Integer(_) => BaseType::Integer,

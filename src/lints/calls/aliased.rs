@@ -1,0 +1,176 @@
+//! C004: one variable is passed as an input and as a result, and the callee reads an element after writing it.
+
+use camfort_diagnostics::Finding;
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_place, difference, place_term, substitute};
+use camfort_semantics::values::accesses::{
+    AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin,
+};
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::ConditionSolver;
+use camfort_source::limits;
+use camfort_syntax::forms::{as_reference, form};
+use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Section, StatementKind};
+
+use super::call::{ResolvedCall, line_of};
+use super::reasons::CallReason;
+use super::rules::ALIASED_ARGUMENTS;
+use super::signature::{DummyUsage, Signature};
+use crate::context::ProcedureContext;
+
+/// The maximum number of pairs of a write and a read that are compared for two arguments.
+const MAX_PAIRS: usize = 400;
+
+/// Returns the finding on the first result of a call that overwrites an input too early.
+pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
+    let (actuals, dummies) = (call.actuals(callee), &callee.dummies);
+    let forms = Vec::from_iter(actuals.iter().map(|actual| actual.filter(|it| is_contiguous(it)).map(form)));
+    let has_parts = |at: usize| forms[at].is_some() && (dummies[at].is_array || dummies[at].type_.is_none());
+    let used = (0..dummies.len()).filter(|&at| has_parts(at) && dummies[at].usage > DummyUsage::PassedOn);
+    let (results, inputs): (Vec<_>, Vec<_>) = used.partition(|&at| dummies[at].is_assigned);
+    let pairs = results.iter().flat_map(|&result| inputs.iter().map(move |&input| [result, input]));
+    let mut pairs = pairs.filter(|&[result, input]| forms[result] == forms[input]).peekable();
+    pairs.peek()?;
+    call.inspect(callee, |body| {
+        let unit = body.accesses();
+        let actual_of = |variable| {
+            let ValueOrigin::Entry(key) = &unit.value(variable).origin else { return None };
+            let name = body.file.tree().names.text(body.file.names().symbol(key.symbol).name);
+            actuals[callee.position(name).filter(|_| key.components.is_empty())?]
+        };
+        // Dummy arguments that get the same expression share the first of their symbolic variables.
+        let passed = |variable: SymbolicVariable| {
+            let actual = actual_of(variable)?;
+            let is_same = |&other: &SymbolicVariable| actual_of(other).map(form) == Some(form(actual));
+            call.value(actual).or_else(|| (0..variable.0).map(SymbolicVariable).find(is_same).map(place_term))
+        };
+        pairs.find_map(|pair| {
+            let [result, input] = pair.map(|at| dummies[at].name.as_str());
+            let (write, read, is_decided) = AliasedBody { body, unit, passed: &passed }.conflict(result, input)?;
+            let message =
+                format!("'{}' overwrites its input '{input}', which is also passed as '{result}'", callee.name);
+            let mut finding = call.finding(&ALIASED_ARGUMENTS, actuals[pair[0]]?.span, "passed twice", message);
+            let [write, read] = [write, read].map(|access| line_of(body, access.span));
+            finding.remark(format!("An element is written at {write}, and then read at {read}"));
+            finding.help("pass a copy as the input");
+            if !is_decided {
+                finding.lower(CallReason::UndecidedCondition);
+            }
+            Some(finding)
+        })
+    })
+}
+
+/// Tests whether an actual argument is a designator that is passed without a copy.
+fn is_contiguous(actual: &Expression) -> bool {
+    let ExpressionKind::Reference(reference) = &actual.kind else { return false };
+    let is_whole =
+        |it: &&Argument| it.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None });
+    let mut rest = reference.arguments().skip_while(is_whole);
+    !rest.next().is_some_and(|it| matches!(&it.value, ArgumentValue::Section(range) if range.stride.is_some()))
+        && rest.all(|subscript| subscript.expression().is_some())
+}
+
+/// A callee with the values that one call passes.
+struct AliasedBody<'f, 't> {
+    body: ProcedureContext<'f, 't>,
+    unit: &'f UnitAccesses,
+    passed: &'f dyn Fn(SymbolicVariable) -> Option<Term>,
+}
+
+impl<'f> AliasedBody<'f, '_> {
+    /// Returns a write of `result` and a later read of the same element of `input`, and whether they are certain.
+    fn conflict(&self, result: &str, input: &str) -> Option<(&'f DataAccess, &'f DataAccess, bool)> {
+        let (tree, resolved, unit) = (self.body.file.tree(), self.body.file.names(), self.unit);
+        let symbol = |name| resolved.symbol_at(tree.units[self.body.id].last, tree.names.get(name)?);
+        let (result, input) = (symbol(result)?, symbol(input)?);
+        let layout = |symbol| {
+            let bounds = unit.bounds.get(&symbol).into_iter().flatten().flat_map(|it| [&it.lower, &it.upper]);
+            Vec::from_iter(bounds.rev().skip(1).map(|bound| substitute(bound.as_ref()?, self.passed)))
+        };
+        if unit.has_entry
+            || layout(result) != layout(input)
+            || [result, input].iter().any(|&it| resolved.symbol(it).is_value)
+        {
+            return None;
+        }
+        let accesses =
+            |symbol, kind| unit.accesses.iter().filter(move |it| it.variable.symbol == symbol && it.kind == kind);
+        let reads = Vec::from_iter(accesses(input, AccessKind::Read));
+        let is_self_copy = |write: &DataAccess| {
+            let StatementKind::Assignment { value, .. } = tree.statements[write.statement].kind.executed() else {
+                return false;
+            };
+            as_reference(value).is_some_and(|it| it.parts[0].name.name == resolved.symbol(input).name)
+                && unit.within(write.statement..=write.statement).iter().any(|read| {
+                    read.variable.symbol == input
+                        && read.variable.components == write.variable.components
+                        && read.subscripts == write.subscripts
+                })
+        };
+        let writes = accesses(result, AccessKind::Write).filter(|write| !write.is_masked && !is_self_copy(write));
+        let pairs = writes.flat_map(|write| reads.iter().map(move |&read| (write, read))).enumerate();
+        let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
+        let conflicts =
+            pairs.take_while(|&(count, _)| !limits::exceeds!(count, MAX_PAIRS)).filter_map(|(_, (write, read))| {
+                let (condition, is_decided) = self.dependence(write, read)?;
+                solver.is_possible(&[condition]).then_some((write, read, is_decided))
+            });
+        conflicts.min_by_key(|&(.., is_decided)| !is_decided)
+    }
+
+    /// Returns the condition that a read follows a write of its element, and whether only sizes decide the condition.
+    fn dependence(&self, write: &DataAccess, read: &DataAccess) -> Option<(Condition, bool)> {
+        if write.variable.components != read.variable.components || write.subscripts.len() != read.subscripts.len() {
+            return None;
+        }
+        let unit = self.unit;
+        let loops = unit.chain(write.innermost).chain(unit.chain(read.innermost));
+        let ranges: Option<Vec<_>> = loops.map(|id| unit.loops[id].counter.as_ref()?.range()).collect();
+        let ranges = Condition::all(ranges?).substitute(self.passed)?;
+        let mut is_free = |variable| !ranges.mentions(variable);
+        // The read is in the same iteration of all common loops, or in a later iteration of one of them.
+        let common = unit.common_loop(write.innermost, read.innermost);
+        let mut orders = Vec::from_iter((write.statement < read.statement).then_some((common, Condition::True)));
+        for carrier in unit.chain(common).map(|id| &unit.loops[id]) {
+            let counter = carrier.counter.as_ref()?;
+            let (now, later) = (place_term(counter.variable), place_term(unit.twin(counter.variable)));
+            let (low, high) = if counter.step? > 0 { (now, later) } else { (later, now) };
+            orders.push((carrier.parent, Condition::less(&low, &high)?));
+        }
+        let mut cases = Vec::new();
+        for (shared, order) in orders {
+            let later = unit.other_execution(shared);
+            let mut parts = vec![order, unit.domain(write), unit.domain(read).substitute(&later)?];
+            for (written, used) in write.subscripts.iter().zip(&read.subscripts) {
+                let ([first, last], [from, to]) = (ends(written)?, ends(used)?);
+                for (written, used, is_below) in [(first, to, true), (last, from, false)] {
+                    let Some((written, used)) = written.zip(used) else { continue };
+                    // An unknown offset, such as a time level or an index array, usually keeps the elements apart.
+                    let distance = substitute(&difference(written, used)?, self.passed)?;
+                    let mut varies = |it| unit.value(it).origin != ValueOrigin::Counter && !unit.is_fixed_in(it, None);
+                    if any_place(&distance, &mut is_free) || any_place(used, &mut varies) {
+                        return None;
+                    }
+                    let used = &substitute(used, &later)?;
+                    parts.push(if is_below {
+                        Condition::at_most(written, used)
+                    } else {
+                        Condition::at_most(used, written)
+                    }?);
+                }
+            }
+            cases.push(Condition::all(parts));
+        }
+        let guards = Condition::all([write.guard.clone(), read.guard.clone()]).substitute(self.passed)?;
+        Some((Condition::any(cases).substitute(self.passed)?, !guards.any_place(&mut is_free)))
+    }
+}
+
+/// Returns the first and the last index of a subscript that selects all indices between them.
+fn ends(subscript: &AccessSubscript) -> Option<[Option<&Term>; 2]> {
+    match subscript {
+        AccessSubscript::Index(index) => Some([Some(index); 2]),
+        AccessSubscript::Range(SymbolicRange { lower, upper }) => Some([lower.as_ref(), upper.as_ref()]),
+        AccessSubscript::Within(_) => None,
+    }
+}

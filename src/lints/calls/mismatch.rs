@@ -1,0 +1,146 @@
+//! C001 and C002: a call of an external procedure does not match the definition.
+
+use std::cmp::Reverse;
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Severity, paths};
+use camfort_semantics::names::{BaseType, Symbol, SymbolKind};
+use camfort_syntax::forms::as_name;
+use camfort_syntax::intrinsics::{MPI, NETCDF};
+use camfort_syntax::{Expression, ExpressionKind};
+
+use super::call::ResolvedCall;
+use super::reasons::CallReason;
+use super::rules::{ARGUMENT_COUNT, ARGUMENT_TYPE};
+use super::signature::{DummyUsage, Signature, SignatureDummy};
+use super::types::{ArgumentType, FileTypes, TypeKind};
+use crate::context::MentionContext;
+
+/// Returns the most severe mismatch between a call and an external procedure.
+pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
+    // A project's own version of these libraries is a stub, and the real procedures accept any type.
+    let is_stub = |name: &str| MPI.iter().chain(NETCDF).any(|prefix| name.starts_with(prefix));
+    let name = call.site.external.filter(|name| !is_stub(name) && !call.site.has_keywords())?;
+    let (mut finding, view) = (mismatch(call, callee)?, call.caller.file.view);
+    // The collected configurations of the callee need not include the caller's combination of macros.
+    if view.project().is_affected(&callee.file, view.configuration()) {
+        let exact = call.inspect(callee, |body| Some(Signature::of_procedure(body, &FileTypes::new(body.file))))?;
+        finding = mismatch(call, exact.first()?)?;
+    }
+    finding.remark(format!("'{name}' is defined in {}", paths::text(&callee.file)));
+    let has_rival = || call.file.signatures.named(None, name).iter().any(|other| mismatch(call, other).is_none());
+    if callee.file.parent() != view.path().parent() && (callee.is_beside_program || has_rival()) {
+        finding.lower(CallReason::OtherDefinition);
+    }
+    Some(finding)
+}
+
+fn mismatch(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
+    let site = call.site;
+    let arguments = site.arguments.iter().zip(&callee.dummies).filter_map(|(actual, dummy)| {
+        wrong_type(call, actual.expression()?, dummy).or_else(|| scalar_for_array(call, actual.expression()?, dummy))
+    });
+    let worst = arguments.chain(wrong_result(call, callee)).min_by_key(|finding| Reverse(finding.severity));
+    let (passed, expected) = (site.interface.map_or(site.arguments.len(), |it| it.dummies.len()), callee.dummies.len());
+    if passed == expected {
+        return worst;
+    }
+    let message = format!("'{}' is called with {}, but takes {expected}", site.name, counted(passed, "argument"));
+    let needed = callee.dummies.iter().skip(passed).find(|dummy| dummy.usage != DummyUsage::Unused);
+    let label = needed.map_or("called here".to_owned(), |dummy| format!("gets nothing for '{}'", dummy.name));
+    let mut finding = call.finding(&ARGUMENT_COUNT, site.span, &label, message);
+    if let Some(shifted) = worst.filter(|worst| worst.severity > Severity::Note) {
+        finding.remark(shifted.message);
+    } else if needed.is_none() {
+        finding.lower(if passed > expected { CallReason::SurplusArguments } else { CallReason::UnusedArgument });
+    }
+    Some(finding)
+}
+
+fn differ(one: ArgumentType, other: ArgumentType) -> bool {
+    one.base != other.base || one.bytes().zip(other.bytes()).is_some_and(|(one, other)| one != other)
+}
+
+/// Returns the reason why a value of one type may be read correctly as another type.
+fn tolerance(call: &ResolvedCall<'_, '_>, one: ArgumentType, other: ArgumentType) -> Option<CallReason> {
+    if one.base != other.base {
+        return (!one.base.is_data() && !other.base.is_data()).then_some(CallReason::SameBits);
+    }
+    let is_promotion = (one.kind.min(other.kind), one.kind.max(other.kind)) == (TypeKind::Default, TypeKind::Bytes(8));
+    (is_promotion && (!one.base.is_data() || call.file.signatures.may_promote_reals))
+        .then_some(CallReason::PromotedKind)
+}
+
+fn wrong_result(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
+    let (fault, reason) = match (call.site.is_function, callee.is_function) {
+        (false, false) => return None,
+        (false, true) => ("is a function, but is called as a subroutine".to_owned(), Some(CallReason::DiscardedResult)),
+        (true, false) => ("is a subroutine, but is used as a function".to_owned(), None),
+        (true, true) => {
+            let symbol = call.caller.file.names().symbol(call.site.symbol?);
+            let own =
+                call.file.types.of_symbol(symbol).filter(|_| !matches!(symbol.kind, SymbolKind::Generic { .. }))?;
+            let result = callee.result.filter(|&result| differ(own, result))?;
+            (format!("returns {result}, but has the type {own} here"), tolerance(call, own, result))
+        }
+    };
+    let mut finding = call.finding(&ARGUMENT_TYPE, call.site.span, "called here", format!("'{}' {fault}", callee.name));
+    reason.into_iter().for_each(|reason| finding.lower(reason));
+    Some(finding)
+}
+
+fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
+    let (expected, symbol, names) = (dummy.type_?, call.symbol(actual), &call.caller.file.tree().names);
+    let given = call.file.types.of_expression(call.site.statement, actual).filter(|&it| differ(it, expected))?;
+    let is_storage = symbol.is_some_and(|symbol| is_only_passed(call, symbol));
+    let is_data = |it: &Symbol| matches!(it.kind, SymbolKind::Variable | SymbolKind::Parameter(_));
+    if as_name(actual).is_some() && symbol.is_some_and(|it| !is_data(it)) {
+        return None;
+    }
+    let is_zero =
+        matches!(&actual.kind, ExpressionKind::Literal(it) if names.text(it.text).chars().all(|c| "0.de+".contains(c)));
+    let is_array = symbol.is_some_and(|symbol| symbol.shape.is_some());
+    let is_reinterpreted = given.base != expected.base && (symbol.is_some() || given.base == BaseType::Character);
+    let is_narrowed = !dummy.is_array && !dummy.is_assigned && given.bytes() >= expected.bytes();
+    let reason = if dummy.usage == DummyUsage::Unused {
+        Some(CallReason::UnusedArgument)
+    } else if is_reinterpreted && (dummy.is_array || dummy.usage == DummyUsage::PassedOn) || is_array && is_storage {
+        Some(CallReason::UntypedStorage)
+    } else if dummy.usage < DummyUsage::Always && (is_zero || is_storage) {
+        Some(CallReason::Placeholder)
+    } else if is_narrowed && (is_zero || !given.base.is_data() && !expected.base.is_data()) {
+        Some(CallReason::SameBits)
+    } else {
+        tolerance(call, given, expected)
+    };
+    let message =
+        format!("Argument '{}' of '{}' is {expected}, but the call passes {given}", dummy.name, call.site.name);
+    let mut finding = call.finding(&ARGUMENT_TYPE, actual.span, &format!("this is {given}"), message);
+    reason.into_iter().for_each(|reason| finding.lower(reason));
+    Some(finding)
+}
+
+/// Tests whether the caller does nothing with a variable of its own but pass it to procedures.
+fn is_only_passed(call: &ResolvedCall<'_, '_>, symbol: &Symbol) -> bool {
+    let mut uses = call.caller.mentions().all().iter().filter(|it| it.reference.parts[0].name.name == symbol.name);
+    matches!(symbol.kind, SymbolKind::Variable)
+        && (symbol.shape.is_some() || !(symbol.is_dummy || symbol.in_common || symbol.use_associated))
+        && uses.all(|mention| matches!(mention.context, MentionContext::Argument { .. }))
+}
+
+fn scalar_for_array(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
+    let passed_extent = || call.value(call.site.arguments.get(dummy.sized_by?)?.expression()?)?.as_constant();
+    let extent = dummy.extent.or_else(passed_extent).filter(|&extent| extent > 1)?;
+    call.file.types.of_expression(call.site.statement, actual).filter(|it| it.base != BaseType::Character)?;
+    // Like an array element, these scalars may stand for the storage that follows them.
+    let is_alone = |it: &Symbol| it.is_scalar_variable() && !(it.is_dummy || it.in_common || it.equivalenced);
+    let is_scalar = matches!(actual.kind, ExpressionKind::Literal(_))
+        || as_name(actual).is_some() && call.symbol(actual).is_some_and(is_alone);
+    let message =
+        || format!("Argument '{}' of '{}' has the extent {extent}, but gets a scalar", dummy.name, call.site.name);
+    let mut finding = is_scalar.then(|| call.finding(&ARGUMENT_TYPE, actual.span, "this is a scalar", message()))?;
+    if dummy.usage < DummyUsage::Always {
+        finding.lower(CallReason::Placeholder);
+    }
+    Some(finding)
+}

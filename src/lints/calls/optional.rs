@@ -1,0 +1,272 @@
+//! C005: an optional argument is used where it may be absent.
+//!
+//! A wrong PRESENT test is reported in the procedure. Any other unguarded use becomes part of the signature, and is
+//! reported at each call that omits the argument and reaches the use.
+
+use camfort_diagnostics::{Finding, Location};
+use camfort_math::symbolic::{Condition, SymbolicVariable, constant};
+use camfort_semantics::names::SymbolKind;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, ValueOrigin};
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::ConditionSolver;
+use camfort_source::limits;
+use camfort_syntax::forms::{as_name, as_reference, unparenthesised};
+use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::{
+    BinaryOperator, DummyArgument, Expression, ExpressionKind, Identifier, Name, Reference, StatementId, StatementKind,
+    Tree, UnaryOperator, declarative, intrinsics,
+};
+use serde::{Deserialize, Serialize};
+
+use super::call::{ResolvedCall, line_of};
+use super::reasons::CallReason;
+use super::rules::ABSENT_OPTIONAL;
+use super::signature::Signature;
+use crate::context::ProcedureContext;
+
+/// The maximum number of uses without a plain PRESENT test that are examined in a procedure.
+const MAX_USES: usize = 200;
+/// The maximum number of statements in a branch that may test the wrong argument. A longer one implements a feature
+/// whose arguments are passed together.
+const MAX_BRANCH: usize = 2;
+
+/// A use of an optional argument, with conditions that assume its absence.
+#[derive(Clone, PartialEq, Hash, Serialize, Deserialize)]
+pub(super) struct OptionalUse {
+    dummy: String,
+    line: String,
+    /// The condition that the use is executed.
+    reached: Condition,
+    /// The condition that the procedure avoids the use other than by a STOP or an empty loop.
+    avoided: Condition,
+    /// The variables of the conditions that stand for the presence (`true`) or the value of a named argument.
+    inputs: Vec<(SymbolicVariable, String, bool)>,
+    /// Whether the procedure has a PRESENT test for the argument.
+    is_tested: bool,
+}
+
+/// Returns the finding on a call that omits an argument which the callee uses.
+pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
+    let actuals = callee.optional_uses.first().and(call.site.interface).map(|_| call.actuals(callee))?;
+    let actual = |name: &str| callee.position(name).map(|at| actuals[at]);
+    let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
+    let uses = callee.optional_uses.iter().filter(|used| actual(&used.dummy) == Some(None)).filter_map(|used| {
+        let passed = |variable| {
+            let (_, name, is_presence) = used.inputs.iter().find(|input| input.0 == variable)?;
+            let Some(actual) = actual(name)? else { return is_presence.then(|| constant(0)) };
+            let may_be_absent = call.symbol(actual).is_some_and(|it| it.is_optional);
+            if *is_presence { (!may_be_absent).then(|| constant(1)) } else { call.value(actual) }
+        };
+        let is_certain = solver.is_impossible(&[used.avoided.substitute(&passed)?]);
+        ((is_certain || !used.is_tested) && solver.is_possible(&[used.reached.substitute(&passed)?]))
+            .then_some((used, is_certain))
+    });
+    let (OptionalUse { dummy, line, .. }, is_certain) = uses.min_by_key(|&(_, is_certain)| !is_certain)?;
+    let message = format!("'{}' uses the optional argument '{dummy}', which this call omits", callee.name);
+    let mut finding = call.finding(&ABSENT_OPTIONAL, call.site.span, &format!("called without '{dummy}'"), message);
+    finding.remark(format!("'{dummy}' is used at {line}"));
+    if !is_certain {
+        finding.lower(CallReason::UndecidedCondition);
+    }
+    Some(finding)
+}
+
+/// Returns the uses of optional arguments that only a call can show to be wrong.
+pub(super) fn unguarded_uses(procedure: ProcedureContext<'_, '_>) -> Vec<OptionalUse> {
+    let body = OptionalBody::new(procedure);
+    let plain = body.uses.iter().filter(|&&(id, name)| body.wrong_guard(id, name).is_none());
+    // In MERGE or a conditional expression, a test in the same statement selects the value.
+    let untested =
+        plain.filter(|&&(id, name)| body.is_in_action(id, name) || body.tests.iter().all(|test| test.0 != id));
+    untested.filter_map(|&(id, name)| body.describe(id, name)).collect()
+}
+
+/// Returns the findings on PRESENT tests that do not protect a use.
+pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> {
+    let (body, tree) = (OptionalBody::new(procedure), procedure.file.tree());
+    let locate = |span| Location::from_span(&tree.source.texts, span);
+    let mut findings = Vec::from_iter(body.uses.iter().filter_map(|&(id, name)| {
+        let (tested, dummy) = (tree.names.text(body.wrong_guard(id, name)?), body.describe(id, name)?.dummy);
+        let fault = if tested == dummy {
+            "in the expression that tests its presence".to_owned()
+        } else {
+            format!("where only '{tested}' is known to be present")
+        };
+        let message = format!("The optional argument '{dummy}' is used {fault}");
+        let mut finding = Finding::new(&ABSENT_OPTIONAL, locate(tree.statements[id].span), message);
+        finding.blame(locate(name.span), "may be absent");
+        finding.help(format!("test 'present({dummy})' in an IF statement of its own"));
+        finding.concerns(&dummy);
+        Some(finding)
+    }));
+    findings.dedup_by(|next, first| next.message == first.message);
+    findings
+}
+
+/// The references of a procedure to its optional arguments.
+struct OptionalBody<'f, 't> {
+    procedure: ProcedureContext<'f, 't>,
+    tree: &'t Tree,
+    /// All references, in source order.
+    references: Vec<(StatementId, Name)>,
+    /// The arguments of PRESENT.
+    tests: Vec<(StatementId, Name)>,
+    /// The references that need the argument, and are not in a branch that plainly tests it.
+    uses: Vec<(StatementId, Identifier)>,
+}
+
+impl<'f, 't> OptionalBody<'f, 't> {
+    fn new(procedure: ProcedureContext<'f, 't>) -> Self {
+        let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
+        let mut body = OptionalBody { procedure, tree, references: Vec::new(), tests: Vec::new(), uses: Vec::new() };
+        let is_optional = |id, name| resolved.symbol_at(id, name).is_some_and(|it| resolved.symbol(it).is_optional);
+        let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|it| &it.dummies);
+        if !dummies
+            .any(|it| matches!(it, DummyArgument::Name(it) if is_optional(tree.units[procedure.id].last, it.name)))
+        {
+            return body;
+        }
+        for &id in procedure.statements().iter().filter(|&&id| !matches!(tree.statements[id].kind, declarative!())) {
+            let mut references = Vec::new();
+            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
+                body.tests.extend(body.tested(reference).map(|name| (id, name)));
+                references.push(reference);
+                let name = reference.parts[0].name;
+                if !is_optional(id, name.name) {
+                    return;
+                }
+                body.references.push((id, name.name));
+                if !(limits::exceeds!(body.uses.len(), MAX_USES)
+                    || body.branches(id, name).any(|(condition, ..)| body.requires(condition, name.name))
+                    || reference.as_name().is_some() && references.iter().any(|it| body.may_omit(id, it, reference)))
+                {
+                    body.uses.push((id, name));
+                }
+            });
+        }
+        body
+    }
+
+    /// Returns the argument of a reference to PRESENT.
+    fn tested(&self, reference: &Reference) -> Option<Name> {
+        let argument = reference.arguments().next()?.expression()?;
+        as_name(argument).filter(|_| self.tree.names.text(reference.parts[0].name.name) == "present")
+    }
+
+    /// Tests whether a condition is `present(name)`, or a conjunction with that operand.
+    fn requires(&self, condition: &Expression, name: Name) -> bool {
+        as_reference(condition).and_then(|it| self.tested(it)) == Some(name)
+            || operands(condition, BinaryOperator::And).any(|operand| self.requires(operand, name))
+    }
+
+    /// Tests whether `call` passes `actual` to a dummy argument that may be optional.
+    fn may_omit(&self, id: StatementId, call: &Reference, actual: &Reference) -> bool {
+        let (names, resolved, callee) = (&self.tree.names, self.procedure.file.names(), call.parts[0].name.name);
+        let mut arguments = call.arguments().enumerate();
+        let found =
+            arguments.find(|(_, it)| it.expression().and_then(as_reference).is_some_and(|it| std::ptr::eq(it, actual)));
+        let Some((position, argument)) = found else { return false };
+        let Some(symbol) = resolved.symbol_at(id, callee).map(|it| resolved.symbol(it)) else { return true };
+        if let (SymbolKind::Intrinsic, Some(row)) = (&symbol.kind, intrinsics::procedure(names.text(callee))) {
+            let dummy = argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names);
+            return matches!(row.name, "present" | "merge")
+                || dummy.and_then(|at| row.arguments.get(at)).is_none_or(|it| it.is_optional);
+        }
+        let dummy = symbol.kind.interface().and_then(|interface| interface.dummy_for(argument, position, names));
+        (symbol.shape.is_none() || call.parts.len() > 1) && dummy.is_none_or(|dummy| dummy.properties.optional)
+    }
+
+    fn is_in_action(&self, id: StatementId, name: Identifier) -> bool {
+        self.tree.statements[id].kind.action().is_some_and(|action| action.span.encloses(name.span))
+    }
+
+    /// Returns the condition, the header and the last statement of each IF branch around a use, innermost first.
+    fn branches(
+        &self,
+        id: StatementId,
+        name: Identifier,
+    ) -> impl Iterator<Item = (&'t Expression, StatementId, StatementId)> {
+        let tree = self.tree;
+        let constructs = std::iter::successors(tree.construct_of[id], move |&it| tree.constructs[it].parent);
+        let blocks = constructs.map(move |it| &tree.constructs[it]).filter_map(move |construct| {
+            let (before, after) = construct.headers.split_at(construct.headers.partition_point(|&it| it <= id));
+            Some((*before.last().filter(|&&header| header != id)?, *after.first().unwrap_or(&construct.last) - 1))
+        });
+        self.is_in_action(id, name).then_some((id, id)).into_iter().chain(blocks).filter_map(move |(header, last)| {
+            use StatementKind::{ElseIf, If, IfThen};
+            let (If { condition, .. } | IfThen(condition) | ElseIf(condition, _)) = &tree.statements[header].kind
+            else {
+                return None;
+            };
+            Some((condition, header, last))
+        })
+    }
+
+    /// Returns the argument of a PRESENT test that is meant to protect a use, but does not.
+    fn wrong_guard(&self, id: StatementId, name: Identifier) -> Option<Name> {
+        let excludes = |it: &Expression| matches!(&unparenthesised(it).kind, ExpressionKind::Unary(UnaryOperator::Not, it) if self.requires(it, name.name));
+        let mut is_beside_test = false;
+        walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |it| {
+            is_beside_test |= it.span.encloses(name.span)
+                && (self.requires(it, name.name) || operands(it, BinaryOperator::Or).any(excludes));
+        });
+        if is_beside_test {
+            return Some(name.name);
+        }
+        let (condition, header, last) = self.branches(id, name).next()?;
+        let others = self.references.iter().filter(|it| (header..=last).contains(&it.0) && it.1 != name.name);
+        self.tested(as_reference(condition)?).filter(|_| last <= header + MAX_BRANCH && others.count() == 1)
+    }
+
+    /// Returns the conditions of a use, unless the argument is or may be known to be present there.
+    fn describe(&self, id: StatementId, name: Identifier) -> Option<OptionalUse> {
+        let (tree, file, unit) = (self.tree, self.procedure.file, self.procedure.accesses());
+        let is_certain =
+            |it: &&DataAccess| !it.is_whole || !matches!(it.kind, AccessKind::MayRead | AccessKind::MayWrite);
+        let access = unit.within(id..=id).iter().filter(is_certain).find(|it| it.span.start == name.span.start)?;
+        let tests = Vec::from_iter(self.tests.iter().filter(|test| test.1 == name.name).map(|test| test.0));
+        let is_asserted =
+            tests.iter().any(|&it| it < id && matches!(tree.statements[it].kind, StatementKind::Call { .. }));
+        if is_asserted
+            || unit.has_entry
+            || file.accesses().hidden.may_hide(name.name, tree.units[self.procedure.id].first, id)
+        {
+            return None;
+        }
+        let input = |variable| {
+            let value = unit.value(variable);
+            let [key] = value.operands.as_slice() else { return None };
+            let name = tree.names.text(file.names().symbol(key.symbol).name);
+            let is_presence = value.text == format!("present({name})");
+            let is_value = matches!(value.origin, ValueOrigin::Entry(_)) && key.components.is_empty();
+            (is_presence || is_value).then(|| (variable, name.to_owned(), is_presence))
+        };
+        let dummy = tree.names.text(name.name).to_owned();
+        let absent = |variable| input(variable).filter(|it| it.1 == dummy && it.2).map(|_| constant(0));
+        // A branch that reacts to the absence with a call or a message may end the program.
+        let handlers =
+            unit.possible_stops.iter().filter(|it| it.0 < id && it.1.any_place(&mut |it| absent(it).is_some()));
+        let reached = Condition::all(handlers.map(|it| it.1.not()).chain([unit.domain(access)])).substitute(&absent)?;
+        if reached == Condition::False {
+            return None;
+        }
+        let earlier = self.procedure.statements().iter().take_while(|&&it| it < id);
+        let stops = earlier.filter(|&&it| matches!(tree.statements[it].kind.executed(), StatementKind::Stop { .. }));
+        let survived = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
+        let mut avoided = Condition::all(survived.chain([access.guard.not()])).substitute(&absent)?;
+        // A loop whose length the procedure computes from PRESENT may be empty on purpose.
+        if !tests.is_empty() && unit.domain(access).any_place(&mut |it| unit.value(it).origin == ValueOrigin::Changed) {
+            avoided = Condition::True;
+        }
+        let mut inputs = Vec::new();
+        [&reached, &avoided].iter().for_each(|it| it.each_place(|variable| inputs.extend(input(variable))));
+        let line = line_of(self.procedure, name.span);
+        Some(OptionalUse { dummy, line, reached, avoided, inputs, is_tested: !tests.is_empty() })
+    }
+}
+
+/// Returns the operands of a chain of one logical operator, and nothing for any other expression.
+fn operands(expression: &Expression, operator: BinaryOperator) -> impl Iterator<Item = &Expression> {
+    let chain = if let ExpressionKind::Binary(chain) = &unparenthesised(expression).kind { Some(chain) } else { None };
+    chain.filter(|it| it.rest.iter().all(|link| link.0 == operator)).into_iter().flat_map(|it| it.operands())
+}

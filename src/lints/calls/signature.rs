@@ -1,0 +1,179 @@
+//! The facts about a procedure by which its calls are checked.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use camfort_project::workspace::{FileView, ResultCache};
+use camfort_semantics::names::{BaseType, SymbolKind};
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
+use camfort_syntax::forms::as_name;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{ConstructKind, DimensionSpec, DummyArgument, Name, StatementId, StatementKind, Suffix, UnitKind};
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+use super::optional::{OptionalUse, unguarded_uses};
+use super::types::{ArgumentType, FileTypes, TypeKind};
+use crate::context::{FileContext, ProcedureContext};
+
+/// A project may promote default REAL if more than one in this number of its real dummy arguments has that kind.
+const PROMOTION_RATIO: usize = 20;
+
+/// The most direct way in which a procedure uses a dummy argument.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum DummyUsage {
+    #[default]
+    Unused,
+    PassedOn,
+    InBranch,
+    Always,
+}
+
+/// A dummy argument. An alternate return has the default value.
+#[derive(Clone, Default, PartialEq, Hash, Serialize, Deserialize)]
+pub(crate) struct SignatureDummy {
+    pub name: String,
+    /// Whether a statement of the procedure itself defines the argument.
+    pub is_assigned: bool,
+    pub(super) usage: DummyUsage,
+    pub(super) type_: Option<ArgumentType>,
+    pub(super) is_array: bool,
+    /// The first extent, if it is constant.
+    pub(super) extent: Option<i64>,
+    /// The position of the dummy argument that is the first extent.
+    pub(super) sized_by: Option<usize>,
+}
+
+/// A procedure or an ENTRY in one preprocessor configuration.
+#[derive(Clone, PartialEq, Hash, Serialize, Deserialize)]
+pub(crate) struct Signature {
+    pub dummies: Vec<SignatureDummy>,
+    pub(super) file: PathBuf,
+    pub(super) is_beside_program: bool,
+    pub(super) module: Option<String>,
+    pub(super) name: String,
+    pub(super) is_function: bool,
+    pub(super) result: Option<ArgumentType>,
+    pub(super) optional_uses: Vec<OptionalUse>,
+}
+
+impl Signature {
+    /// Returns the signature of a procedure, followed by those of its ENTRY statements.
+    pub(super) fn of_procedure(procedure: ProcedureContext<'_, '_>, types: &FileTypes<'_>) -> Vec<Self> {
+        let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
+        let (unit, text) = (&tree.units[procedure.id], |name| tree.names.text(name).to_owned());
+        let new = |name: Name, dummies: &[DummyArgument], suffix: &Suffix, optional_uses| Signature {
+            dummies: describe_dummies(procedure, types, dummies),
+            file: procedure.file.view.path().to_path_buf(),
+            is_beside_program: tree.has_main_program(),
+            module: unit.parent.and_then(|host| tree.module_name(host)).map(text),
+            name: text(name),
+            is_function: unit.kind == UnitKind::Function,
+            result: (resolved.symbol_at(unit.last, suffix.result.map_or(name, |result| result.name)))
+                .and_then(|result| types.of_symbol(resolved.symbol(result))),
+            optional_uses,
+        };
+        let entries = procedure.statements().iter().filter_map(|&id| {
+            let StatementKind::Entry { name, dummies, suffix } = &tree.statements[id].kind else { return None };
+            Some(new(name.name, dummies, suffix, Vec::new()))
+        });
+        let own = tree.subprogram(procedure.id).into_iter();
+        own.map(|it| new(it.name.name, &it.dummies, &it.suffix, unguarded_uses(procedure))).chain(entries).collect()
+    }
+
+    /// Returns the position of a dummy argument.
+    pub(super) fn position(&self, name: &str) -> Option<usize> {
+        self.dummies.iter().position(|dummy| dummy.name == name)
+    }
+}
+
+fn describe_dummies(
+    procedure: ProcedureContext<'_, '_>,
+    types: &FileTypes<'_>,
+    list: &[DummyArgument],
+) -> Vec<SignatureDummy> {
+    let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
+    let unit = &tree.units[procedure.id];
+    let (mut dummies, mut positions) = (vec![SignatureDummy::default(); list.len()], FxHashMap::default());
+    for (position, (dummy, written)) in dummies.iter_mut().zip(list).enumerate() {
+        let DummyArgument::Name(name) = written else { continue };
+        let Some(symbol) = resolved.symbol_at(unit.last, name.name).map(|id| resolved.symbol(id)) else { continue };
+        positions.insert(name.name, position);
+        dummy.name = tree.names.text(name.name).to_owned();
+        dummy.type_ = types.of_symbol(symbol).filter(|_| matches!(symbol.kind, SymbolKind::Variable));
+        dummy.is_array = symbol.shape.is_some();
+        let bounds = symbol.shape.as_ref().and_then(|shape| shape.bounds.first());
+        dummy.extent = bounds.and_then(|it| it.upper?.checked_sub(it.lower?)?.checked_add(1));
+    }
+    let (mut branch_end, count) = (None, if list.is_empty() { 0 } else { unit.last.index() });
+    for id in (unit.first.index()..count).map(StatementId::new) {
+        let kind = &tree.statements[id].kind;
+        let is_in_branch = Some(id) <= branch_end || kind.action().is_some();
+        let construct = tree.construct_of[id].map(|it| &tree.constructs[it]);
+        branch_end = branch_end.max(construct.filter(|it| it.kind != ConstructKind::Do).map(|it| it.last));
+        walk_references(&tree.names, kind, &mut |reference, access| {
+            let Some(dummy) = positions.get(&reference.parts[0].name.name).map(|&at| &mut dummies[at]) else { return };
+            dummy.is_assigned |= access.is_of_variable();
+            let direct = if is_in_branch { DummyUsage::InBranch } else { DummyUsage::Always };
+            dummy.usage = dummy.usage.max(if access == Access::Argument { DummyUsage::PassedOn } else { direct });
+        });
+        for (entity, shape) in kind.shapes() {
+            if let Some(&position) = positions.get(&entity.name.name).filter(|_| tree.unit_of[id] == Some(procedure.id))
+                && let Some(DimensionSpec::Explicit(None, extent)) = shape.dimensions.first()
+            {
+                dummies[position].sized_by = as_name(extent).and_then(|name| positions.get(&name).copied());
+            }
+        }
+    }
+    dummies
+}
+
+/// The signatures of the procedures that other files can call.
+#[derive(Serialize, Deserialize)]
+pub struct FileSignatures(Vec<Signature>);
+
+impl FileSignatures {
+    /// Extracts the signatures from one preprocessor configuration of a file.
+    pub fn collect(view: &FileView<'_>) -> Self {
+        let file = &FileContext::new(view);
+        let (types, public) = (FileTypes::new(file), file.accesses().procedures.public_procedures().into_iter());
+        Self(public.flat_map(|(id, ..)| Signature::of_procedure(ProcedureContext { file, id }, &types)).collect())
+    }
+}
+
+/// The signatures of a project.
+#[derive(Default)]
+pub(super) struct ProgramSignatures {
+    by_name: FxHashMap<String, Vec<Signature>>,
+    /// Whether default REAL is so common that the build may promote it.
+    pub may_promote_reals: bool,
+}
+
+impl ProgramSignatures {
+    pub(super) fn new(files: &[(&Path, &FileSignatures)]) -> Self {
+        let mut by_name: FxHashMap<String, Vec<Signature>> = FxHashMap::default();
+        for signature in files.iter().flat_map(|(_, file)| &file.0) {
+            let known = by_name.entry(signature.name.clone()).or_default();
+            if !known.iter().rev().take_while(|it| it.file == signature.file).any(|it| it == signature) {
+                known.push(signature.clone());
+            }
+        }
+        let types = by_name.values().flatten().flat_map(|it| &it.dummies).filter_map(|dummy| dummy.type_);
+        let reals = types.filter(|type_| type_.base == BaseType::Real);
+        let defaults = reals.clone().filter(|type_| type_.kind == TypeKind::Default).count();
+        ProgramSignatures { may_promote_reals: defaults * PROMOTION_RATIO > reals.count(), by_name }
+    }
+
+    /// Returns the cache for results that may also depend on the signatures.
+    pub(super) fn extend_cache(&self, cache: &ResultCache) -> ResultCache {
+        let mut digests = FactDigests::default();
+        self.by_name.iter().for_each(|(name, all)| digests.add(FactKey::new(FactKind::Procedure, name), all));
+        cache.with_facts(Arc::new(digests)).with_common_fact(&self.may_promote_reals)
+    }
+
+    /// Returns the signatures of the procedures with a name in a module, or of the external ones.
+    pub(super) fn named(&self, module: Option<&str>, name: &str) -> Vec<&Signature> {
+        FactKey::new(FactKind::Procedure, name).record();
+        self.by_name.get(name).into_iter().flatten().filter(|it| it.module.as_deref() == module).collect()
+    }
+}
