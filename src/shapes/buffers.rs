@@ -114,9 +114,10 @@ impl ObligationCollector {
         let guard = extents.iter().chain([&count]).filter_map(|size| Condition::at_most(&constant(1), size));
         let condition = Condition::at_most(&needed, &available);
         let text = point.text(buffer.span);
+        let verb = if matches!(unit, CountUnit::Element) { "may use" } else { "accesses" };
         let subject = Subject::Sizes {
             there: Amount::of_elements(format!("the buffer '{text}' has"), available).with_owner(text),
-            needed: Amount::new(format!("'{procedure}' accesses"), needed).with_owner(procedure),
+            needed: Amount::new(format!("'{procedure}' {verb}"), needed).with_owner(procedure),
         };
         self.under(Condition::all(guard), |collector| {
             collector.require(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);

@@ -209,6 +209,16 @@ fn project_of(files: &[(&str, &str)]) -> EditedProject {
 }
 
 #[test]
+fn the_signature_and_the_body_of_a_callee_are_dependencies() {
+    let project = project_of(&[
+        ("lib.f90", "subroutine shift(a, b)\nreal a(9), b(9)\ndo i = 2, 8\nb(i) = a(i+1)\nend do\nend\n"),
+        ("run.f90", "subroutine run(u)\nreal u(9)\ncall shift(u, u)\nend\n"),
+    ]);
+    assert_noticed(&project, ("lib.f90", "i+1", "i-1"));
+    assert_noticed(&project, ("lib.f90", "(a, b)", "(a, b, i)"));
+}
+
+#[test]
 fn the_macros_that_a_callee_tests_are_a_dependency() {
     let callee = "module m\ncontains\npure real function d(a, i)\nreal, intent(in) :: a(:)\n\
         integer, intent(in) :: i\nd = a(i+1) + a(i-1)\n#ifdef X\nd = 2*d\n#endif\nend function\nend module\n";

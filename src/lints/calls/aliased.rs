@@ -1,7 +1,7 @@
 //! C004: one variable is passed as an input and as a result, and the callee reads an element after writing it.
 
 use camfort_diagnostics::Finding;
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_place, difference, place_term, substitute};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, difference, place_term, substitute};
 use camfort_semantics::values::accesses::{
     AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin,
 };
@@ -22,6 +22,7 @@ const MAX_PAIRS: usize = 400;
 
 /// Returns the finding on the first result of a call that overwrites an input too early.
 pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
+    callee.dummies.iter().find(|dummy| dummy.is_assigned)?;
     let (actuals, dummies) = (call.actuals(callee), &callee.dummies);
     let forms = Vec::from_iter(actuals.iter().map(|actual| actual.filter(|it| is_contiguous(it)).map(form)));
     let has_parts = |at: usize| forms[at].is_some() && (dummies[at].is_array || dummies[at].type_.is_none());
@@ -125,12 +126,17 @@ impl<'f> AliasedBody<'f, '_> {
         }
         let unit = self.unit;
         let loops = unit.chain(write.innermost).chain(unit.chain(read.innermost));
-        let ranges: Option<Vec<_>> = loops.map(|id| unit.loops[id].counter.as_ref()?.range()).collect();
-        let ranges = Condition::all(ranges?).substitute(self.passed)?;
+        let counters: Vec<_> = loops.map(|id| unit.loops[id].counter.as_ref()).collect::<Option<_>>()?;
+        let ranges = Condition::all(counters.iter().filter_map(|it| it.range())).substitute(self.passed)?;
+        // The first and the last element coincide if a size is 1, which is not evidence.
+        let bounds = counters.iter().filter_map(|counter| counter.bounds());
+        let long = bounds.filter_map(|(lower, upper)| Condition::less(lower, upper)?.substitute(self.passed));
+        let long = Condition::all(long.filter(|is_long| *is_long != Condition::False));
         let mut is_free = |variable| !ranges.mentions(variable);
         // The read is in the same iteration of all common loops, or in a later iteration of one of them.
         let common = unit.common_loop(write.innermost, read.innermost);
-        let mut orders = Vec::from_iter((write.statement < read.statement).then_some((common, Condition::True)));
+        let is_later = write.statement < read.statement || write.statement == read.statement && trails(read, write);
+        let mut orders = Vec::from_iter(is_later.then_some((common, Condition::True)));
         for carrier in unit.chain(common).map(|id| &unit.loops[id]) {
             let counter = carrier.counter.as_ref()?;
             let (now, later) = (place_term(counter.variable), place_term(unit.twin(counter.variable)));
@@ -140,7 +146,7 @@ impl<'f> AliasedBody<'f, '_> {
         let mut cases = Vec::new();
         for (shared, order) in orders {
             let later = unit.other_execution(shared);
-            let mut parts = vec![order, unit.domain(write), unit.domain(read).substitute(&later)?];
+            let mut parts = vec![order, long.clone(), unit.domain(write), unit.domain(read).substitute(&later)?];
             for (written, used) in write.subscripts.iter().zip(&read.subscripts) {
                 let ([first, last], [from, to]) = (ends(written)?, ends(used)?);
                 for (written, used, is_below) in [(first, to, true), (last, from, false)] {
@@ -148,7 +154,7 @@ impl<'f> AliasedBody<'f, '_> {
                     // An unknown offset, such as a time level or an index array, usually keeps the elements apart.
                     let distance = substitute(&difference(written, used)?, self.passed)?;
                     let mut varies = |it| unit.value(it).origin != ValueOrigin::Counter && !unit.is_fixed_in(it, None);
-                    if any_place(&distance, &mut is_free) || any_place(used, &mut varies) {
+                    if any_place(&distance, &mut is_free) || any_place(used, &mut varies) || is_flattened(used) {
                         return None;
                     }
                     let used = &substitute(used, &later)?;
@@ -164,6 +170,25 @@ impl<'f> AliasedBody<'f, '_> {
         let guards = Condition::all([write.guard.clone(), read.guard.clone()]).substitute(self.passed)?;
         Some((Condition::any(cases).substitute(self.passed)?, !guards.any_place(&mut is_free)))
     }
+}
+
+/// Tests whether an array assignment reads a section that starts before the one that it writes. A compiler makes no
+/// temporary copy for two dummy arguments.
+fn trails(read: &DataAccess, write: &DataAccess) -> bool {
+    let shift = |(used, written)| difference(ends(used)?[0]?, ends(written)?[0]?)?.as_constant();
+    let mut shifts = read
+        .subscripts
+        .iter()
+        .zip(&write.subscripts)
+        .filter(|it| matches!(it.1, AccessSubscript::Range(_)))
+        .filter_map(shift);
+    shifts.rfind(|&shift| shift != 0).is_some_and(|shift| shift < 0)
+}
+
+/// Tests whether a subscript is like `i + (j-1)*n`. Only the caller knows that its rows do not overlap.
+fn is_flattened(subscript: &Term) -> bool {
+    let is_sum = subscript.terms().count() > 1;
+    subscript.terms().any(|(atom, factor)| matches!(atom, Atom::Applied(_)) || is_sum && factor.unsigned_abs() > 1)
 }
 
 /// Returns the first and the last index of a subscript that selects all indices between them.

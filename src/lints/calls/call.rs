@@ -1,16 +1,19 @@
 //! A call with the signatures of its possible callees.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
+use std::path::PathBuf;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::symbolic::{Term, constant};
 use camfort_project::program::calls::{CallSite, ExternalProcedures};
+use camfort_project::workspace::FileView;
 use camfort_semantics::names::Symbol;
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::{Expression, ExpressionKind, Literal, LiteralKind, UnitId};
 use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
 
 use super::signature::{ProgramSignatures, Signature};
 use super::types::FileTypes;
@@ -24,6 +27,8 @@ pub(super) struct CallingFile<'f, 't> {
     pub signatures: &'f ProgramSignatures,
     /// The signatures of the file's own procedures in this configuration.
     pub own: IndexVec<UnitId, OnceCell<Vec<Signature>>>,
+    /// The other files whose procedures have been inspected.
+    pub opened: RefCell<FxHashMap<PathBuf, Option<FileView<'t>>>>,
 }
 
 impl<'f, 't> CallingFile<'f, 't> {
@@ -92,10 +97,12 @@ impl ResolvedCall<'_, '_> {
             return ask(ProcedureContext { id, ..self.caller });
         }
         let (project, configuration) = (self.caller.file.view.project(), self.caller.file.view.configuration());
-        let mut view = project.read(&callee.file).ok()?;
-        if project.is_affected(&callee.file, configuration) {
-            view = view.in_configuration(configuration.clone());
-        }
+        let open = || {
+            let (view, is_affected) =
+                (project.read(&callee.file).ok()?, project.is_affected(&callee.file, configuration));
+            Some(if is_affected { view.in_configuration(configuration.clone()) } else { view })
+        };
+        let view = self.file.opened.borrow_mut().entry(callee.file.clone()).or_insert_with(open).clone()?;
         let file = &FileContext::new(&view);
         let (procedures, text) = (file.accesses().procedures.public_procedures(), |name| view.tree().names.text(name));
         let found =

@@ -102,9 +102,11 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
     let is_array = symbol.is_some_and(|symbol| symbol.shape.is_some());
     let is_reinterpreted = given.base != expected.base && (symbol.is_some() || given.base == BaseType::Character);
     let is_narrowed = !dummy.is_array && !dummy.is_assigned && given.bytes() >= expected.bytes();
+    let is_passed_on = dummy.usage == DummyUsage::PassedOn;
+    let is_buffer = is_array && is_storage || dummy.is_array && is_passed_on;
     let reason = if dummy.usage == DummyUsage::Unused {
         Some(CallReason::UnusedArgument)
-    } else if is_reinterpreted && (dummy.is_array || dummy.usage == DummyUsage::PassedOn) || is_array && is_storage {
+    } else if is_reinterpreted && (dummy.is_array || is_passed_on) || is_buffer {
         Some(CallReason::UntypedStorage)
     } else if dummy.usage < DummyUsage::Always && (is_zero || is_storage) {
         Some(CallReason::Placeholder)

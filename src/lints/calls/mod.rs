@@ -59,10 +59,14 @@ impl Calls {
     }
 
     fn findings(&self, context: &FileContext<'_>) -> Vec<Finding> {
+        if context.procedures().all(|procedure| context.view.repeats_primary(procedure.id)) {
+            return Vec::new();
+        }
         let sites = FileCalls::new(context.view, &self.program.calls);
         let own = context.tree().units.iter().map(|_| OnceCell::new()).collect();
         let (types, externals) = (FileTypes::new(context), sites.externals());
-        let file = CallingFile { context, types, externals, signatures: &self.signatures, own };
+        let file =
+            CallingFile { context, types, externals, signatures: &self.signatures, own, opened: Default::default() };
         let (mut findings, mut swaps) = (Vec::new(), Vec::new());
         for procedure in context.procedures() {
             let own_sites = procedure.statements().iter().flat_map(|&id| sites.sites(id));

@@ -34,7 +34,7 @@ pub(super) static ARGUMENT_COUNT: Rule = Rule {
 **What it does.** Reports a call of an external procedure with more or fewer arguments than its definition in the same
 program has. The finding is a note if the arguments at the end are surplus or unused, and the others fit.
 
-**Why it matters.** A compiler sees one file at a time. The procedure takes an arbitrary address for a missing argument.",
+**Why it matters.** A compiler sees one file at a time. The procedure takes any address for a missing argument.",
     bad_example: example!(show, "call show(1)"),
     good_example: example!(show, "call show(1, 60.0)"),
     ..CALL_RULE
@@ -49,7 +49,7 @@ pub(super) static ARGUMENT_TYPE: Rule = Rule {
 definition, and a scalar that is passed for several elements. Work arrays and placeholders give notes. So does a default
 kind that `-r8` or `-i8` would correct, except for REAL in a project that states nearly all its real kinds.
 
-**Why it matters.** Nothing converts the value, so its bits are read as another number, or nearby memory is overwritten.",
+**Why it matters.** Nothing converts the value, so its bits are read as another number, or memory is overwritten.",
     bad_example: example!(show, "call show(1, 60)"),
     good_example: example!(show, "call show(1, 60.0)"),
     ..CALL_RULE

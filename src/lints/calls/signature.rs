@@ -108,13 +108,14 @@ fn describe_dummies(
     let (mut branch_end, count) = (None, if list.is_empty() { 0 } else { unit.last.index() });
     for id in (unit.first.index()..count).map(StatementId::new) {
         let kind = &tree.statements[id].kind;
-        let is_in_branch = Some(id) <= branch_end || kind.action().is_some();
+        let is_in_branch = Some(id) <= branch_end;
         let construct = tree.construct_of[id].map(|it| &tree.constructs[it]);
         branch_end = branch_end.max(construct.filter(|it| it.kind != ConstructKind::Do).map(|it| it.last));
         walk_references(&tree.names, kind, &mut |reference, access| {
             let Some(dummy) = positions.get(&reference.parts[0].name.name).map(|&at| &mut dummies[at]) else { return };
             dummy.is_assigned |= access.is_of_variable();
-            let direct = if is_in_branch { DummyUsage::InBranch } else { DummyUsage::Always };
+            let is_in_action = kind.action().is_some_and(|action| action.span.encloses(reference.parts[0].name.span));
+            let direct = if is_in_branch || is_in_action { DummyUsage::InBranch } else { DummyUsage::Always };
             dummy.usage = dummy.usage.max(if access == Access::Argument { DummyUsage::PassedOn } else { direct });
         });
         for (entity, shape) in kind.shapes() {

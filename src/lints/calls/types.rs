@@ -61,9 +61,9 @@ impl fmt::Display for ArgumentType {
 pub(super) struct FileTypes<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
-    /// The meaning of a missing kind, which is unknown if the file has a kind that cannot be evaluated.
+    /// The meaning of a missing kind, which is unknown if the file has an unknown kind or lacks an include file.
     unstated: TypeKind,
-    /// Whether an include file is missing, which may hold IMPLICIT statements or declarations.
+    /// Whether the IMPLICIT statements may be in a missing include file.
     is_incomplete: bool,
 }
 
@@ -79,8 +79,10 @@ impl<'t> FileTypes<'t> {
             matches!(kind, StatementKind::TypeDeclaration(it) if is_unknown(&it.type_spec))
                 || matches!(kind, StatementKind::Implicit(ImplicitRule::Types(all)) if all.iter().any(|it| is_unknown(&it.0)))
         });
-        let is_incomplete = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none());
-        let unstated = if has_unknown { TypeKind::Unknown } else { TypeKind::Default };
+        let lacks_text = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none());
+        let is_incomplete =
+            lacks_text && !tree.statements.iter().any(|it| matches!(it.kind, StatementKind::Implicit(_)));
+        let unstated = if has_unknown || lacks_text { TypeKind::Unknown } else { TypeKind::Default };
         FileTypes { tree, resolved, unstated, is_incomplete }
     }
 
