@@ -149,12 +149,16 @@ impl<'f> AliasedBody<'f, '_> {
             let mut parts = vec![order, long.clone(), unit.domain(write), unit.domain(read).substitute(&later)?];
             for (written, used) in write.subscripts.iter().zip(&read.subscripts) {
                 let ([first, last], [from, to]) = (ends(written)?, ends(used)?);
+                let is_shifted = shift(used, written).is_some();
                 for (written, used, is_below) in [(first, to, true), (last, from, false)] {
                     let Some((written, used)) = written.zip(used) else { continue };
                     // An unknown offset, such as a time level or an index array, usually keeps the elements apart.
                     let distance = substitute(&difference(written, used)?, self.passed)?;
                     let mut varies = |it| unit.value(it).origin != ValueOrigin::Counter && !unit.is_fixed_in(it, None);
-                    if any_place(&distance, &mut is_free) || any_place(used, &mut varies) || is_flattened(used) {
+                    if !is_shifted && any_place(&distance, &mut is_free)
+                        || any_place(used, &mut varies)
+                        || is_flattened(used)
+                    {
                         return None;
                     }
                     let used = &substitute(used, &later)?;
@@ -175,14 +179,14 @@ impl<'f> AliasedBody<'f, '_> {
 /// Tests whether an array assignment reads a section that starts before the one that it writes. A compiler makes no
 /// temporary copy for two dummy arguments.
 fn trails(read: &DataAccess, write: &DataAccess) -> bool {
-    let shift = |(used, written)| difference(ends(used)?[0]?, ends(written)?[0]?)?.as_constant();
-    let mut shifts = read
-        .subscripts
-        .iter()
-        .zip(&write.subscripts)
-        .filter(|it| matches!(it.1, AccessSubscript::Range(_)))
-        .filter_map(shift);
+    let sections = read.subscripts.iter().zip(&write.subscripts).filter(|it| matches!(it.1, AccessSubscript::Range(_)));
+    let mut shifts = sections.filter_map(|(used, written)| shift(used, written));
     shifts.rfind(|&shift| shift != 0).is_some_and(|shift| shift < 0)
+}
+
+/// Returns the distance from the first written index to the first used one, if it is constant.
+fn shift(used: &AccessSubscript, written: &AccessSubscript) -> Option<i64> {
+    difference(ends(used)?[0]?, ends(written)?[0]?)?.as_constant()
 }
 
 /// Tests whether a subscript is like `i + (j-1)*n`. Only the caller knows that its rows do not overlap.

@@ -204,7 +204,10 @@ impl<'f, 't> OptionalBody<'f, 't> {
 
     /// Returns the argument of a PRESENT test that is meant to protect a use, but does not.
     fn wrong_guard(&self, id: StatementId, name: Identifier) -> Option<Name> {
-        let excludes = |it: &Expression| matches!(&unparenthesised(it).kind, ExpressionKind::Unary(UnaryOperator::Not, it) if self.requires(it, name.name));
+        let excludes = |operand: &Expression| {
+            let kind = &unparenthesised(operand).kind;
+            matches!(kind, ExpressionKind::Unary(UnaryOperator::Not, it) if self.requires(it, name.name))
+        };
         let mut is_beside_test = false;
         walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |it| {
             is_beside_test |= it.span.encloses(name.span)

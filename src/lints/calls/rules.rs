@@ -59,12 +59,11 @@ kind that `-r8` or `-i8` would correct, except for REAL in a project that states
 pub(super) static ALIASED_ARGUMENTS: Rule = Rule {
     code: "C004",
     name: "aliased-arguments",
-    explanation:
-        "\
+    explanation: "\
 **What it does.** Reports one contiguous array or structure that is passed for an input and a result of equal shape, if
 the procedure reads an element of the input after writing that element of the result. Pointwise updates are accepted.
 
-**Why it matters.** The procedure reads new values where it expects old ones, as in a stencil that is applied in place.",
+**Why it matters.** The procedure reads new values where it expects old ones, as in a stencil applied in place.",
     bad_example: example!(shift, "real :: u(9)\n  read *, u\n  call shift(u, u)"),
     good_example: example!(shift, "real :: u(9), old(9)\n  read *, u\n  old = u\n  call shift(old, u)"),
     ..CALL_RULE

@@ -77,7 +77,8 @@ impl<'t> FileTypes<'t> {
             };
             let kind = &statement.kind;
             matches!(kind, StatementKind::TypeDeclaration(it) if is_unknown(&it.type_spec))
-                || matches!(kind, StatementKind::Implicit(ImplicitRule::Types(all)) if all.iter().any(|it| is_unknown(&it.0)))
+                || matches!(kind, StatementKind::Implicit(ImplicitRule::Types(all))
+                    if all.iter().any(|it| is_unknown(&it.0)))
         });
         let lacks_text = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none());
         let is_incomplete =
