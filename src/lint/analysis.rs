@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Levels, Registry, Rule};
 use camfort_lints::axes::{Axes, ProgramAxes, StatedAxes};
+use camfort_lints::calls::{Calls, FileSignatures};
 use camfort_lints::context::FileContext;
 use camfort_lints::mpi::Mpi;
 use camfort_lints::{FILE_FAMILIES, Family, ProgramFamily};
@@ -55,6 +56,7 @@ pub struct Lint {
     arrays: ArrayRules,
     calls: FailingCalls,
     axes: Axes,
+    arguments: Calls,
     mpi: Mpi,
     program: Arc<ProgramModel>,
 }
@@ -80,6 +82,7 @@ impl Analysis for Lint {
             arrays: ArrayRules(AnalysisState::new(shapes)),
             calls: FailingCalls(AnalysisState::new(requires)),
             axes: Axes::new(axes),
+            arguments: Calls::default(),
             mpi: Mpi::default(),
             program: Arc::default(),
         }
@@ -87,15 +90,23 @@ impl Analysis for Lint {
 
     /// Collects the whole-program information for all rule families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        let is_on = |rules| collector.project().paths().iter().any(|path| self.levels.is_any_on(rules, path));
-        let program = Arc::new(if is_on(self.axes.rules()) || is_on(self.mpi.rules()) {
-            let files = collector.collect(&|view| (FileModel::collect(view), Axes::collect(view), Mpi::collect(view)));
-            self.axes.solve(&files.parts(|(_, axes, _)| axes));
-            self.mpi.solve(&files.parts(|(.., mpi)| mpi));
-            ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project())
+        let paths = collector.project().paths();
+        let is_on = |family: &dyn Family| paths.iter().any(|path| self.levels.is_any_on(family.rules(), path));
+        let needs_axes = is_on(&self.axes);
+        let program = if needs_axes || is_on(&self.arguments) || is_on(&self.mpi) {
+            let files = collector.collect(&|view| {
+                (FileModel::collect(view), Axes::collect(view), Mpi::collect(view), FileSignatures::collect(view))
+            });
+            if needs_axes {
+                self.axes.solve(&files.parts(|(_, axes, ..)| axes));
+            }
+            self.mpi.solve(&files.parts(|(_, _, mpi, _)| mpi));
+            let program = Arc::new(ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project()));
+            self.arguments = Calls::new(Arc::clone(&program), &files.parts(|(.., signatures)| signatures));
+            program
         } else {
-            ProgramModel::new(collector)
-        });
+            Arc::new(ProgramModel::new(collector))
+        };
         self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
         self.calls.0.analysis_mut().set_program(Arc::clone(&program));
         self.program = program;
@@ -163,12 +174,12 @@ impl Lint {
     }
 
     /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
-    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 4] {
+    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 5] {
         let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
         if is_on(&self.arrays) && is_on(&self.calls) && view.configuration().is_primary() {
             context.summaries.of_view(view);
         }
-        [&self.arrays, &self.calls, &self.axes, &self.mpi]
+        [&self.arrays, &self.calls, &self.axes, &self.arguments, &self.mpi]
     }
 
     /// Runs the families that need facts from other files.
