@@ -64,6 +64,14 @@ fn work_array(name: &str, count: usize) -> Option<BufferArguments> {
     Some((work, work + 1, CountUnit::Element))
 }
 
+/// Tests whether LAPACK is called for an empty matrix, which needs no work space. The sizes are the first run of
+/// integer arguments.
+fn is_empty_problem(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
+    let rest = arguments.iter().skip_while(|argument| !point.is_integer(argument));
+    let sizes = Vec::from_iter(rest.take_while(|argument| point.is_integer(argument)));
+    sizes.into_iter().any(|size| point.integer(size).as_constant().is_some_and(|value| value <= 0))
+}
+
 impl ObligationCollector {
     /// Adds the obligations on buffer sizes for a call of MPI, BLAS or LAPACK. The project may contain the library.
     pub(super) fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
@@ -76,7 +84,8 @@ impl ObligationCollector {
         }
         let arguments: Vec<&Expression> =
             call.site.arguments.iter().map_while(|argument| argument.expression()).collect();
-        for &buffer in buffers(name).iter().chain(&work_array(name, arguments.len())) {
+        let work = work_array(name, arguments.len()).filter(|_| !is_empty_problem(point, &arguments));
+        for &buffer in buffers(name).iter().chain(&work) {
             self.buffer(point, name, &arguments, buffer);
         }
     }
