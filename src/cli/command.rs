@@ -73,9 +73,7 @@ pub(super) enum Command {
     /// Find shape mismatches, out-of-bounds subscripts and undersized array arguments
     ///
     /// An error is a statement that fails whenever it is reached. A warning is a statement that is correct only if two
-    /// extents are equal or an extent is 1. Findings that are probably harmless are notes. Of 50 errors and warnings on
-    /// seven weather and ocean models, 34 were defects, 14 were wrong declarations that do no harm, and 2 were false.
-    /// The rules were tuned on these models, so expect more false findings on other code.
+    /// extents are equal or an extent is 1. Findings that are probably harmless are notes.
     #[command(after_help = SHAPES_EXAMPLES)]
     Shapes(ShapesArguments),
     /// Show the conditions on arguments and settings that keep the program from stopping

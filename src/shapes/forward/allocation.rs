@@ -2,7 +2,8 @@
 
 use camfort_math::symbolic::{Condition, Relation, Term};
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{ExpressionKind, StatementId};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Reference, StatementId, StatementKind};
 
 use super::call::CallSubstitution;
 use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension};
@@ -20,7 +21,10 @@ impl SymbolicUnit<'_> {
         let mut found = Vec::new();
         for key in &self.code.mentioned.keys {
             let variable = self.code.resolved.symbol(key.symbol);
-            if !self.history.is_given_shape(key) || !variable.is_dummy && !self.code.is_shared(key.symbol) {
+            let is_in_result = variable.is_result && !key.components.is_empty() && !self.code.is_shared(key.symbol);
+            if !self.history.is_given_shape(key)
+                || !(is_in_result || variable.is_dummy || self.code.is_shared(key.symbol))
+            {
                 continue;
             }
             let Some(Some(dimensions)) = self.changed_shape(first, key) else { continue };
@@ -32,7 +36,7 @@ impl SymbolicUnit<'_> {
                 continue;
             }
             let root = self.code.root(key.symbol);
-            if root != EntryVariable::Local
+            if (is_in_result || root != EntryVariable::Local)
                 && others
                     .iter()
                     .all(|(_, other)| self.changed_shape(other, key).flatten().as_ref() == Some(&dimensions))
@@ -45,29 +49,36 @@ impl SymbolicUnit<'_> {
         found
     }
 
-    /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated.
+    /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated, or a
+    /// function whose result is assigned.
     pub(super) fn allocate_by_callee(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
         at: &Execution<'_>,
         id: StatementId,
+        kind: &StatementKind,
     ) -> Option<()> {
         let calls = self.code.calls(id);
-        let call = calls.all.iter().find(|call| !call.site.is_function)?;
+        let (call, result) = if let StatementKind::Assignment { target, value } = kind {
+            // A defined assignment need not copy the bounds.
+            (calls.made_by(as_reference(value)?).filter(|_| calls.ending_with(value).is_none())?, Some(target))
+        } else {
+            (calls.all.iter().find(|call| !call.site.is_function)?, None)
+        };
         let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
         let mut point = self.point(before, at, id);
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
+            let whole = |it: &Reference| point.unit.code.key_of(id, it).filter(|_| it.arguments().next().is_none());
             let object = match root {
-                EntryVariable::Dummy(position) => binding.actual(*position).and_then(|actual| {
-                    let ExpressionKind::Reference(it) = &actual.kind else { return None };
-                    point.unit.code.key_of(id, it).filter(|_| it.arguments().next().is_none())
-                }),
+                EntryVariable::Local => result.and_then(whole),
+                // The assignment may replace any other array.
+                _ if result.is_some() => None,
+                EntryVariable::Dummy(position) => binding.actual(*position).and_then(as_reference).and_then(whole),
                 EntryVariable::Global(name) => {
                     point.unit.code.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
                 }
-                EntryVariable::Local => None,
             };
             let components =
                 components.iter().map(|name| point.unit.code.tree.names.get(name)).collect::<Option<Vec<_>>>();

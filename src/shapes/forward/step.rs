@@ -87,8 +87,8 @@ impl<'t> SymbolicUnit<'t> {
         self.havoc_defined(before, state, at, &known, renewal);
         if let StatementKind::Call { procedure } = kind {
             self.move_allocation(before, state, id, procedure);
-            self.allocate_by_callee(before, state, at, id);
         }
+        self.allocate_by_callee(before, state, at, id, kind);
     }
 
     /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.

@@ -50,7 +50,7 @@ pub struct ProcedureSummary {
 /// A caller-visible array that a procedure leaves allocated with the same bounds on every path.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CalleeAllocation {
-    /// The dummy argument or module variable.
+    /// The dummy argument or module variable. [`EntryVariable::Local`] stands for the result of a function.
     pub root: EntryVariable,
     /// The components that lead from `root` to the array.
     pub components: Vec<String>,
