@@ -1,11 +1,11 @@
 //! The types and sizes of the items in an input or output list.
 
+use camfort_project::program::calls::StatementTypes;
 use camfort_semantics::names::{BaseType, Bounds, PartClass, Resolved, SymbolKind};
 use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::intrinsics::{self, ResultShape, ResultType};
 use camfort_syntax::{
-    ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, LiteralKind, Reference, StatementId, Tree,
-    UnaryOperator,
+    ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Reference, StatementId, Tree, UnaryOperator,
 };
 
 /// An intrinsic type without its kind. A numeric operation has the greatest type of its operands.
@@ -19,12 +19,9 @@ pub(crate) enum ItemType {
 }
 
 impl ItemType {
-    /// Returns the type of a variable or function result, if it is intrinsic and no missing declaration may change it.
-    pub(crate) fn of_reference(tree: &Tree, names: &Resolved, id: StatementId, reference: &Reference) -> Option<Self> {
-        let symbol = names.symbol(names.symbol_at(id, reference.parts[0].name.name)?);
-        let is_known =
-            !symbol.is_doubtful && !matches!(symbol.kind, SymbolKind::Generic { .. } | SymbolKind::Intrinsic);
-        match names.type_of(tree, id, reference).filter(|_| is_known)?.base {
+    /// Returns the type of an expression, if it is intrinsic and no missing declaration may change it.
+    fn declared(ItemReader { tree, names, statement }: ItemReader<'_>, item: &Expression) -> Option<Self> {
+        match (StatementTypes { tree, resolved: names, statement }).type_of(item)?.base {
             BaseType::Integer => Some(Self::Integer),
             BaseType::Real | BaseType::DoublePrecision => Some(Self::Real),
             BaseType::Complex | BaseType::DoubleComplex => Some(Self::Complex),
@@ -63,21 +60,15 @@ impl ItemReader<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other item is unknown")]
     pub(crate) fn type_and_size(self, item: &Expression) -> (Option<ItemType>, Option<i64>) {
         match &unparenthesised(item).kind {
-            ExpressionKind::Literal(literal) => match literal.kind {
-                LiteralKind::Integer(_) => (Some(ItemType::Integer), Some(1)),
-                LiteralKind::Real => (Some(ItemType::Real), Some(1)),
-                LiteralKind::Logical(_) => (Some(ItemType::Logical), Some(1)),
-                LiteralKind::Character => (Some(ItemType::Character), Some(1)),
-                LiteralKind::Boz | LiteralKind::Hollerith => (None, None),
-            },
+            ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => (ItemType::declared(self, item), Some(1)),
             ExpressionKind::Unary(UnaryOperator::Minus | UnaryOperator::Not, operand) => self.type_and_size(operand),
             ExpressionKind::Binary(operations) if !matches!(operations.rest[0].0, BinaryOperator::Defined(_)) => {
                 let (type_, size) = self.elemental(operations.operands());
                 (type_.map(|it| if operations.rest[0].0.is_relational() { ItemType::Logical } else { it }), size)
             }
-            ExpressionKind::Reference(it) => self
-                .intrinsic(it)
-                .unwrap_or_else(|| (ItemType::of_reference(self.tree, self.names, self.statement, it), self.size(it))),
+            ExpressionKind::Reference(it) => {
+                self.intrinsic(it).unwrap_or_else(|| (ItemType::declared(self, item), self.size(it)))
+            }
             _ => (None, None),
         }
     }

@@ -5,17 +5,19 @@
 
 pub(crate) mod items;
 
-use std::cell::LazyCell;
+use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Example, Finding, Harm, Level, Location, Rule};
 use camfort_project::program::InitialValues;
-use camfort_semantics::names::SymbolKind;
+use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_source::limits;
 use camfort_syntax::format::{EditDescriptor, FormatItem, FormatSpecification};
 use camfort_syntax::forms::{as_name, unparenthesised};
 use camfort_syntax::print::{Style, expression_text};
-use camfort_syntax::{Expression, ExpressionKind, InputOutput, IoOperation, LiteralKind, StatementId, StatementKind};
+use camfort_syntax::{
+    Expression, ExpressionKind, InputOutput, IoOperation, LiteralKind, Name, StatementId, StatementKind, Tree,
+};
 use rustc_hash::FxHashMap;
 
 use crate::{Family, context::FileContext};
@@ -40,7 +42,7 @@ static FORMAT_MISMATCH: Rule = Rule {
     explanation: "\
 **What it does.** Reports an item of a READ, WRITE or PRINT statement whose edit descriptor is for another type, or is
 missing. It follows repeat counts, implied DO loops and format reversion. The format must be a FORMAT statement, a
-literal or a named constant of the same file. `A` with a number is a note.
+constant, or a variable that the previous statement sets. `A` with a number and `L` with an integer are notes.
 
 **Why it matters.** The statement compiles, but fails when it runs, often in place of an error message.",
     bad_example: Example::File("subroutine show(dt)\n  real :: dt\n  print '(a,i6)', 'dt', dt\nend subroutine\n"),
@@ -52,6 +54,7 @@ camfort_diagnostics::reasons! {
     /// A reason why a mismatch may be intended.
     enum FormatReason {
         TextInNumber => Note: "Compilers accept A for any type, because old programs store text in numbers",
+        IntegerAsLogical => Note: "Some compilers accept L for an integer",
     }
 }
 
@@ -70,22 +73,24 @@ impl Family for Formats {
             Some(((tree.unit_of[id], i64::from(statement.label?)), (text, statement.span)))
         }));
         let constants = LazyCell::new(|| InitialValues::new(tree, names));
+        let texts = RefCell::new(FxHashMap::default());
+        let named = |id, name| {
+            let is_constant = |&symbol: &SymbolId| matches!(names.symbol(symbol).kind, SymbolKind::Parameter(_));
+            let symbol = names.symbol_at(id, name).filter(is_constant)?;
+            texts.borrow_mut().entry(symbol).or_insert_with(|| declared_text(file, &constants, symbol)).clone()
+        };
         let location = |span| Location::from_span(&tree.source.texts, span);
         let check = |id: StatementId| {
             let StatementKind::InputOutput(transfer) = tree.statements[id].kind.executed() else { return None };
-            let mut format = unparenthesised(format_specifier(file, transfer)?);
-            if let Some(symbol) = as_name(format).and_then(|name| names.symbol_at(id, name))
-                && matches!(names.symbol(symbol).kind, SymbolKind::Parameter(_))
-            {
-                format = constants.of_variable(symbol)?.1;
-            }
+            let format = unparenthesised(format_specifier(file, transfer)?);
+            let format = just_assigned(tree, id, format).unwrap_or(format);
             let (text, span) = if let ExpressionKind::Literal(literal) = &format.kind
                 && let LiteralKind::Integer(label) = literal.kind
             {
                 let &(text, span) = labelled.get(&(tree.unit_of[id], label?))?;
                 (format!("({})", tree.names.text(text)), span)
             } else {
-                (constant_text(file, format)?, format.span)
+                (constant_text(tree, format, &|name| named(id, name))?, format.span)
             };
             let (format, reader) = (FormatSpecification::parse(&text)?, ItemReader { tree, names, statement: id });
             let mismatch = |is_strict| FormatControl::new(&format, reader, is_strict).list(&transfer.items, [0].into());
@@ -100,7 +105,11 @@ impl Family for Formats {
             finding.cite(location(span), "the format");
             finding.concerns(&quoted);
             if mismatch(false).is_ok() {
-                finding.lower(FormatReason::TextInNumber);
+                finding.lower(if letter == Some(b'l') {
+                    FormatReason::IntegerAsLogical
+                } else {
+                    FormatReason::TextInNumber
+                });
             }
             Some(finding)
         };
@@ -117,13 +126,31 @@ fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Op
     format.value.as_ref().filter(|_| is_transfer && !transfer.items.is_empty())
 }
 
-/// Returns the value of a character literal, or of a concatenation of literals.
-fn constant_text(file: &FileContext<'_>, expression: &Expression) -> Option<String> {
-    if let ExpressionKind::Binary(operations) = &expression.kind {
-        return operations.operands().map(|operand| constant_text(file, operand)).collect();
+/// Returns the value that the statement before `id` assigns to a variable, unless a jump may bypass it.
+fn just_assigned<'t>(tree: &'t Tree, id: StatementId, variable: &Expression) -> Option<&'t Expression> {
+    let previous = &tree.statements[StatementId::new(id.index().checked_sub(1)?)];
+    let StatementKind::Assignment { target, value, .. } = &previous.kind else { return None };
+    (tree.statements[id].label.is_none() && target.as_name()?.name == as_name(variable)?).then_some(value)
+}
+
+/// Returns the value of a named character constant. Other files are known only in their primary configuration.
+fn declared_text(file: &FileContext<'_>, own: &InitialValues<'_>, symbol: SymbolId) -> Option<String> {
+    if let Some((_, value)) = own.of_variable(symbol) {
+        return constant_text(file.tree(), value, &|_| None);
     }
-    let ExpressionKind::Literal(literal) = &expression.kind else { return None };
-    camfort_syntax::string_contents(file.tree().names.text(literal.text))
+    let origin = file.names().origin(file.tree(), symbol).filter(|_| file.view.configuration().is_primary())?;
+    let view = file.view.project().read(origin.file).ok()?;
+    let (_, value) = InitialValues::new(view.tree(), view.names()).of_module(origin.module, origin.name)?;
+    constant_text(view.tree(), value, &|_| None)
+}
+
+/// Returns the value of a concatenation of character literals and of names whose values `named` knows.
+fn constant_text(tree: &Tree, expression: &Expression, named: &dyn Fn(Name) -> Option<String>) -> Option<String> {
+    if let ExpressionKind::Binary(operations) = &expression.kind {
+        return operations.operands().map(|operand| constant_text(tree, operand, named)).collect();
+    }
+    let ExpressionKind::Literal(literal) = &expression.kind else { return named(as_name(expression)?) };
+    camfort_syntax::string_contents(tree.names.text(literal.text))
 }
 
 /// An item, and the letter of a descriptor that does not fit it.
@@ -144,7 +171,7 @@ struct FormatControl<'t> {
     letters: Vec<u8>,
     /// The index in `letters` that follows the last one.
     reversion: usize,
-    /// Whether `A` fits only strings.
+    /// Whether `A` fits only strings, and `L` only logical values.
     is_strict: bool,
     comparisons: usize,
 }
@@ -199,7 +226,8 @@ impl<'t> FormatControl<'t> {
 
     /// Transfers one value of an item.
     fn value(&self, item: &'t Expression, type_: Option<ItemType>, from: &Positions) -> Progress<'t> {
-        let accepts = |&letter: &u8| type_.is_none_or(|it| it.fits(letter)) || letter == b'a' && !self.is_strict;
+        let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(ItemType::Integer);
+        let accepts = |&letter: &u8| type_.is_none_or(|it| it.fits(letter)) || !self.is_strict && is_tolerated(letter);
         let fitting = from.iter().filter(|&&at| self.letters.get(at).is_some_and(accepts));
         let next: Positions =
             fitting.map(|at| if at + 1 < self.letters.len() { at + 1 } else { self.reversion }).collect();

@@ -3,6 +3,7 @@
 //! Three properties pass from dummy arguments to actual arguments: a variable is broadcast, is defined on all ranks in
 //! another way, or is used on all ranks. The order of statements is ignored, so a broadcast may be in any procedure.
 
+use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 
@@ -44,22 +45,41 @@ fn slots(procedure: Key, position: usize, keyword: Key) -> [Key; 2] {
 
 /// Returns each variable that a call passes, after the node for its dummy argument.
 fn passed(call: &Call) -> impl Iterator<Item = (Key, Key)> {
-    (0..).zip(&call.arguments).filter_map(|(at, &(keyword, it))| Some((key((call.callee, keyword.unwrap_or(at))), it?)))
+    call.slots().zip(&call.arguments).filter_map(|(slot, &(_, variable))| Some((slot, variable?)))
+}
+
+/// Returns the facts after applying the guards that test a result of `MPI_COMM_RANK`, or a copy or test of one.
+fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, ProcedureFacts>> {
+    let (procedures, inquiry, mut graph) = (program.iter().map(|&(_, it)| it), key("mpi_comm_rank"), Graph::default());
+    let inquiries = procedures.clone().flat_map(|it| &it.calls).filter(|call| call.callee == inquiry);
+    inquiries.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
+    procedures.clone().flat_map(ProcedureFacts::copies).for_each(|(variable, source)| graph.add(source, variable));
+    let ranks = graph.reached(slots(inquiry, 1, key("rank")).map(|slot| (slot, "")));
+    Vec::from_iter(procedures.map(|procedure| {
+        let mut facts = Cow::Borrowed(procedure);
+        for (_, guarded) in procedure.guards.iter().filter(|(variable, _)| ranks.contains_key(variable)) {
+            let ProcedureFacts { calls, reads, roles, .. } = facts.to_mut();
+            calls.iter_mut().for_each(|call| call.is_root_only |= guarded.contains(&call.statement));
+            reads.iter_mut().for_each(|read| read.is_root_only |= guarded.contains(&read.statement));
+            roles.retain(|&(_, role), statement| role == Role::Defined || !guarded.contains(statement));
+        }
+        facts
+    }))
 }
 
 /// Returns the procedures that all ranks may execute: those without callers, and their callees outside root-only code.
-fn on_all_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<&'p ProcedureFacts> {
+fn on_all_ranks<'p>(program: &[&'p ProcedureFacts]) -> Vec<&'p ProcedureFacts> {
     let (mut graph, mut called) = (Graph::default(), FxHashSet::default());
-    for (_, procedure) in program {
+    for procedure in program {
         let calls = procedure.calls.iter().map(|call| (key(&procedure.name), call.callee, call.is_root_only));
-        for (from, to, is_root_only) in calls.chain(procedure.generics.iter().map(|it| (it.0, it.1, false))) {
+        for (from, to, is_root_only) in calls.chain(procedure.generics.iter().map(|&(from, to)| (from, to, false))) {
             called.extend((from != to).then_some(to));
             graph.add(from, if is_root_only { from } else { to });
         }
     }
-    let names = program.iter().map(|(_, it)| key(&it.name)).chain(graph.0.keys().copied());
+    let names = program.iter().map(|it| key(&it.name)).chain(graph.0.keys().copied());
     let reached = graph.reached(names.filter(|name| !called.contains(name)).map(|name| (name, "")));
-    program.iter().map(|it| it.1).filter(|it| reached.contains_key(&key(&it.name))).collect()
+    program.iter().copied().filter(|it| reached.contains_key(&key(&it.name))).collect()
 }
 
 /// Returns the edges from dummy arguments to the actual arguments of `calls`, and the names of the known procedures.
@@ -84,15 +104,12 @@ fn argument_graph<'p>(
 
 /// Returns the variables that `all` procedures broadcast, and those that the `procedures` of all ranks define and use.
 fn properties<'p>(all: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts]) -> [Reached<'p>; 3] {
-    let calls = || {
-        procedures
-            .iter()
-            .flat_map(|&it| it.calls.iter().filter(|it| !it.is_root_only).map(move |call| (call, &*it.name)))
-    };
-    let roles = || procedures.iter().flat_map(|&it| it.roles.iter().map(move |&(node, role)| (node, role, &*it.name)));
-    let with_role = |wanted: Role| roles().filter(move |it| it.1 == wanted).map(|(node, _, name)| (node, name));
-    let arguments = |(call, name): (&'p Call, &'p str)| passed(call).map(move |(_, variable)| (variable, name));
-    let (mut graph, known) = argument_graph(procedures, calls().map(|it| it.0));
+    let named_calls = |it: &&'p ProcedureFacts| it.calls.iter().zip(std::iter::repeat(it.name.as_str()));
+    let calls = || procedures.iter().flat_map(named_calls).filter(|(call, _)| !call.is_root_only);
+    let roles = || procedures.iter().flat_map(|&it| it.roles.keys().map(move |&(node, role)| (node, role, &*it.name)));
+    let with_role = |wanted| roles().filter_map(move |(node, role, name)| (role == wanted).then_some((node, name)));
+    let arguments = |call: &'p Call| passed(call).map(|(_, variable)| (variable, ""));
+    let (mut graph, known) = argument_graph(procedures, calls().map(|(call, _)| call));
 
     // A broadcast involves all ranks, even if its guard looks like a test for one.
     let every_call = || all.iter().flat_map(|&it| &it.calls);
@@ -100,8 +117,8 @@ fn properties<'p>(all: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts])
     let first = |name: &'p str, keyword: &str| slots(key(name), 0, key(keyword)).map(|slot| (slot, name));
     let mut broadcast = whole.reached(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
     // A procedure that is named like a broadcast, but cannot be followed to one, may broadcast any argument.
-    let is_opaque = |call: &Call| call.is_named_broadcast && !passed(call).any(|it| broadcast.contains_key(&it.0));
-    broadcast.extend(whole.reached(every_call().filter(|it| is_opaque(it)).flat_map(|it| arguments((it, "")))));
+    let is_opaque = |call: &Call| call.is_named_broadcast && !call.slots().any(|it| broadcast.contains_key(&it));
+    broadcast.extend(whole.reached(every_call().filter(|it| is_opaque(it)).flat_map(arguments)));
 
     let mut defined = [first("mpi_get_address", "location"), first("mpi_address", "location")].concat();
     for (name, transfer) in library_transfers() {
@@ -116,29 +133,33 @@ fn properties<'p>(all: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts])
             _ => {}
         }
     }
-    let escaping = calls().filter(|(call, _)| !known.contains(&call.callee)).flat_map(arguments);
+    let all_slots = |(call, name): (&'p Call, &'p str)| call.slots().map(move |slot| (slot, name));
+    let escaping = calls().filter(|(call, _)| !known.contains(&call.callee)).flat_map(all_slots);
     [broadcast, defined, graph.reached(with_role(Role::Used).chain(escaping))]
 }
 
 /// Returns the M003 findings of each file that has any.
 pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBuf, Vec<Finding>> {
     let mut found = FxHashMap::<PathBuf, Vec<Finding>>::default();
-    let procedures = on_all_ranks(program);
+    let guarded = with_known_ranks(program);
+    let all = Vec::from_iter(guarded.iter().map(Cow::as_ref));
+    let procedures = on_all_ranks(&all);
     let shared = FxHashSet::from_iter(procedures.iter().map(|it| &it.name));
-    let reads = program.iter().flat_map(|&(path, it)| it.reads.iter().map(move |read| (path, &it.name, read)));
+    let reads =
+        program.iter().zip(&all).flat_map(|(&(path, _), it)| it.reads.iter().map(move |read| (path, &it.name, read)));
     let (on_root, on_all): (Vec<_>, Vec<_>) =
         reads.partition(|(_, name, it)| it.is_root_only || !shared.contains(name));
     if on_root.is_empty() {
         return found;
     }
-    let [broadcast, mut defined, used] = properties(&Vec::from_iter(program.iter().map(|it| it.1)), &procedures);
+    let [broadcast, mut defined, used] = properties(&all, &procedures);
     // The same READ may lack its guard in a serial configuration.
     let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
     let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
     defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.key, "")));
     for (path, _, GroupRead { location, members, .. }) in on_root {
         let (sent, mut missing): (Vec<_>, Vec<_>) = members.iter().partition(|it| broadcast.contains_key(&it.key));
-        missing.retain(|member| used.contains_key(&member.key) && defined.insert(member.key, "").is_none());
+        missing.retain(|member| used.contains_key(&member.key) && !defined.contains_key(&member.key));
         if missing.is_empty() || missing.len() > sent.len() || !pending.remove(location) {
             continue;
         }
@@ -148,6 +169,7 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
         let mut finding = Finding::new(&NOT_BROADCAST, location.clone(), message);
         finding.remark(format!("The program broadcasts {} of the other variables in the group", sent.len()));
         for member in missing {
+            defined.insert(member.key, "");
             finding.concerns(&member.name);
             finding.cite(member.location.clone(), format!("all ranks use this value in '{}'", used[&member.key]));
         }

@@ -2,6 +2,7 @@
 
 use std::cell::{LazyCell, OnceCell};
 use std::hash::{BuildHasher, Hash};
+use std::ops::Range;
 
 use camfort_diagnostics::Location;
 use camfort_project::program::{InitialValues, variable_name};
@@ -10,17 +11,22 @@ use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{HiddenText, namelist_members, namelist_read};
 use camfort_syntax::IoOperation::{Print, Write};
-use camfort_syntax::forms::as_reference;
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
     DoControl, DummyArgument, Expression, Name, Reference, StatementId, StatementKind, UnitKind, construct_part,
+    intrinsics,
 };
-use oxc_index::IndexVec;
-use rustc_hash::{FxBuildHasher, FxHashSet};
+use oxc_index::{IndexVec, index_vec};
+use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
+
+use super::ranks::{is_named_like_rank, selectors, walk_guards};
 
 /// The maximum number of statements in a construct whose condition is traced to the variables that it sets.
 const MAX_CONTROLLED: usize = 24;
+/// Parts of the usual names for a procedure that stops the program.
+const STOP_STEMS: [&str; 5] = ["abort", "endrun", "stop", "fatal", "error"];
 
 /// A hash that identifies a variable, a procedure or a keyword in the whole program.
 pub(super) type Key = u64;
@@ -30,7 +36,7 @@ pub(super) fn key(identity: impl Hash) -> Key {
 }
 
 /// The facts about one program unit.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct ProcedureFacts {
     pub(super) name: String,
     pub(super) has_host: bool,
@@ -39,24 +45,35 @@ pub struct ProcedureFacts {
     /// The generic names that the unit declares, each with one of its specific procedures.
     pub(super) generics: Vec<(Key, Key)>,
     pub(super) calls: Vec<Call>,
-    pub(super) roles: FxHashSet<(Key, Role)>,
+    /// The roles of variables, each with the index of the last statement that gives it.
+    pub(super) roles: FxHashMap<(Key, Role), usize>,
     pub(super) reads: Vec<GroupRead>,
+    /// Variables that are not named like ranks, each with statements that only one rank executes if it is a rank.
+    pub(super) guards: Vec<(Key, Range<usize>)>,
+}
+
+impl ProcedureFacts {
+    /// Returns each variable with a name that it [holds](Role::Holds).
+    pub(super) fn copies(&self) -> impl Iterator<Item = (Key, Key)> {
+        self.roles.keys().filter_map(|&(to, role)| if let Role::Holds(from) = role { Some((to, from)) } else { None })
+    }
 }
 
 /// An action of all ranks on a variable, other than passing it to a subroutine.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Role {
     Used,
-    /// The value is used to compute this other variable.
+    /// The value is used to compute this other variable, or the argument in this [slot](Call::slots).
     Feeds(Key),
     /// The variable gets a value that is not constant, or may get one through its address.
     Defined,
-    /// The variable gets the value of this named constant, which may be a datatype.
+    /// The variable gets the value of this name, which may be a datatype or a rank, or tests it for one value.
     Holds(Key),
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Call {
+    pub statement: usize,
     pub callee: Key,
     /// The keyword and the variable of each argument, if it has them.
     pub arguments: Vec<(Option<Key>, Option<Key>)>,
@@ -64,16 +81,24 @@ pub(super) struct Call {
     pub is_named_broadcast: bool,
 }
 
+impl Call {
+    /// Returns the *slot* of each argument, which identifies the dummy argument by keyword or position.
+    pub(super) fn slots(&self) -> impl Iterator<Item = Key> {
+        (0..).zip(&self.arguments).map(|(at, (keyword, _))| key((self.callee, keyword.unwrap_or(at))))
+    }
+}
+
 /// A READ of a namelist group.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct GroupRead {
+    pub statement: usize,
     pub location: Location,
     pub is_root_only: bool,
     pub members: Vec<GroupMember>,
 }
 
 /// A variable in a NAMELIST statement.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct GroupMember {
     pub key: Key,
     pub name: String,
@@ -135,9 +160,17 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
     let text = |name| tree.names.text(name);
     let is_detailed =
         names.symbols().any(|it| matches!(it.kind, SymbolKind::Namelist) || text(it.name).starts_with("mpi_"));
-    let reader = FactReader { view, keys: Keys::new(view), root_only: super::ranks::root_only(tree), is_detailed };
+    let mut units = vec![ProcedureFacts::default(); tree.units.len()];
+    let (keys, mut root_only) = (Keys::new(view), index_vec![false; tree.statements.len()]);
+    walk_guards(tree, &mut |operand, id, guarded| {
+        if is_named_like_rank(tree, operand) {
+            root_only[guarded].raw.fill(true);
+        } else if let Some((unit, variable)) = tree.unit_of[id].zip(as_name(operand).and_then(|it| keys.name(id, it))) {
+            units[unit.index()].guards.push((variable, guarded.start.index()..guarded.end.index()));
+        }
+    });
+    let reader = FactReader { view, keys, root_only, is_detailed };
     let (keys, hidden) = (&reader.keys, LazyCell::new(|| HiddenText::new(tree)));
-    let mut units = Vec::from_iter(tree.units.iter().map(|_| ProcedureFacts::default()));
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(unit) = tree.unit_of[id] else { continue };
         let (facts, kind) = (&mut units[unit.index()], statement.kind.executed());
@@ -152,9 +185,8 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
             }));
         } else if let StatementKind::Use { items, .. } = kind {
             let renamed = items.iter().filter_map(|it| Some((it.local.identifier(), it.remote.as_ref()?.identifier())));
-            facts
-                .roles
-                .extend(renamed.map(|(local, remote)| (key(text(local.name)), Role::Holds(key(text(remote.name))))));
+            let roles = renamed.map(|(local, remote)| (key(text(local.name)), Role::Holds(key(text(remote.name)))));
+            facts.roles.extend(roles.map(|role| (role, id.index())));
         } else if let StatementKind::InputOutput(transfer) = kind
             && let Some(group) = namelist_read(tree, names, id, transfer).filter(|_| transfer.operation.is_input())
         {
@@ -174,7 +206,12 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
                 facts.roles.remove(&(member.key, Role::Used));
                 facts.roles.remove(&(member.key, Role::Defined));
             }
-            facts.reads.push(GroupRead { location, is_root_only: reader.root_only[id], members });
+            facts.reads.push(GroupRead {
+                statement: id.index(),
+                location,
+                is_root_only: reader.root_only[id],
+                members,
+            });
         }
         reader.statement(id, facts);
     }
@@ -200,7 +237,7 @@ impl FactReader<'_> {
                 facts.generics.extend(specifics.iter().map(|specific| (self.keys.symbol(id), key(specific))));
             }
             let value = initial.of_variable(id).and_then(|(statement, value)| self.keys.variable(statement, value));
-            facts.roles.extend(value.map(|value| (self.keys.symbol(id), Role::Holds(value))));
+            facts.roles.extend(value.map(|value| ((self.keys.symbol(id), Role::Holds(value)), 0)));
         }
         facts
     }
@@ -208,51 +245,55 @@ impl FactReader<'_> {
     fn statement(&self, id: StatementId, facts: &mut ProcedureFacts) {
         let (tree, names, is_root_only) = (self.view.tree(), self.view.names(), self.root_only[id]);
         let (kind, targets) = (&tree.statements[id].kind, LazyCell::new(|| self.targets(id)));
-        let mut assigned = None;
+        // `arguments` has the span and the slot of each actual argument so far. That of an inquiry has no slot.
+        let (mut assigned, mut arguments) = (None, Vec::new());
         walk_references(&tree.names, kind, &mut |reference, access| {
-            let Some(found) = names.symbol_at(id, reference.parts[0].name.name) else { return };
-            let (symbol, own) = (names.symbol(found), || self.keys.symbol(found));
+            let name = reference.parts[0].name;
+            let Some(found) = names.symbol_at(id, name.name) else { return };
+            let (symbol, text) = (names.symbol(found), tree.names.text(name.name));
+            let mut spans = reference.arguments().map(|it| it.expression().map_or(name.span, |it| it.span));
             if access == Access::Called || is_procedure(&symbol.kind) {
-                self.call(id, reference, facts);
+                let call = self.call(id, reference, facts);
+                arguments.extend(spans.zip(call.slots().map(Some)));
+                facts.calls.push(call);
+            } else if matches!(symbol.kind, SymbolKind::Intrinsic) {
+                let is_inquiry = intrinsics::function(text).is_some_and(intrinsics::Intrinsic::is_inquiry);
+                return arguments.extend(spans.next().filter(|_| is_inquiry).map(|span| (span, None)));
             }
-            if is_root_only || matches!(symbol.kind, SymbolKind::Intrinsic) {
+            if is_root_only {
                 return;
             }
-            let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_))
-                || self.is_detailed && tree.names.text(symbol.name).starts_with("mpi_");
-            if !is_constant {
-                facts.roles.extend(
-                    assigned.take_if(|target| *target != found).map(|it| (self.keys.symbol(it), Role::Defined)),
-                );
+            let mut add = |variable, role| _ = facts.roles.insert((self.keys.symbol(variable), role), id.index());
+            let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_)) || text.starts_with("mpi_");
+            if let Some(target) = assigned.take_if(|target| !is_constant && *target != found) {
+                add(target, Role::Defined);
             }
+            let argument = || arguments.iter().rfind(|(span, _)| (span.start..span.end).contains(&name.span.start));
             match access {
                 _ if !(self.is_detailed || symbol.use_associated || symbol.in_common || symbol.is_dummy) => {}
                 Access::Assigned => {
                     assigned = Some(found);
-                    if let StatementKind::Assignment { value, .. } = kind.executed() {
-                        facts.roles.extend(self.keys.variable(id, value).map(|value| (own(), Role::Holds(value))));
-                    }
+                    let StatementKind::Assignment { value, .. } = kind.executed() else { return };
+                    let sources = selectors(value, true).into_iter().filter_map(|it| self.keys.variable(id, it));
+                    sources.for_each(|source| add(found, Role::Holds(source)));
                 }
-                Access::Input => _ = facts.roles.insert((own(), Role::Defined)),
-                Access::Read | Access::Selector if !is_constant => match &*targets {
-                    Some(targets) => facts.roles.extend(targets.iter().map(|&target| (own(), Role::Feeds(target)))),
-                    None => _ = facts.roles.insert((own(), Role::Used)),
+                Access::Input => add(found, Role::Defined),
+                Access::Read | Access::Selector if !is_constant => match (argument(), &*targets) {
+                    (Some((_, slot)), _) => slot.iter().for_each(|&slot| add(found, Role::Feeds(slot))),
+                    (None, Some(targets)) => targets.iter().for_each(|&target| add(found, Role::Feeds(target))),
+                    (None, None) => add(found, Role::Used),
                 },
                 _ => {}
             }
         });
     }
 
-    fn call(&self, id: StatementId, call: &Reference, facts: &mut ProcedureFacts) {
+    fn call(&self, id: StatementId, call: &Reference, facts: &mut ProcedureFacts) -> Call {
         let (tree, names) = (self.view.tree(), self.view.names());
         let name = call.parts.last().map_or("", |part| tree.names.text(part.name.name));
         let is_named_broadcast = name.contains("bcast") || name.contains("broadcast");
-        let arguments = Vec::from_iter(call.arguments().map(|it| {
-            (
-                it.keyword.map(|it| key(tree.names.text(it.name))),
-                it.expression().and_then(|it| self.keys.variable(id, it)),
-            )
-        }));
+        let keywords = call.arguments().map(|it| Some(key(tree.names.text(it.keyword?.name))));
+        let arguments = keywords.zip(call.arguments().map(|it| self.keys.variable(id, it.expression()?))).collect();
         let argument = |at| call.arguments().nth(at)?.expression();
         // A variable in COMMON with a count other than 1 may stand for the rest of its block.
         if is_named_broadcast
@@ -263,11 +304,11 @@ impl FactReader<'_> {
             for statement in &tree.statements {
                 let StatementKind::Common(blocks) = &statement.kind else { continue };
                 let rest = blocks.iter().flat_map(|block| block.entities.iter().skip_while(|it| it.name.name != first));
-                facts.roles.extend(rest.map(|member| (key(tree.names.text(member.name.name)), Role::Defined)));
+                facts.roles.extend(rest.map(|member| ((key(tree.names.text(member.name.name)), Role::Defined), 0)));
             }
         }
         let (callee, is_root_only) = (self.keys.callee(id, call), self.root_only[id]);
-        facts.calls.push(Call { callee, arguments, is_root_only, is_named_broadcast });
+        Call { statement: id.index(), callee, arguments, is_root_only, is_named_broadcast }
     }
 
     /// Returns the variables that a statement, or the construct that it controls, assigns on all ranks. Returns `None`
@@ -292,9 +333,11 @@ impl FactReader<'_> {
             };
             targets.push(local(variable)?);
         }
-        let controlled = (last <= first + MAX_CONTROLLED).then_some(first.index()..=last.index())?;
-        for id in controlled.map(StatementId::new).filter(|&id| !self.root_only[id]) {
+        let stops = |name| STOP_STEMS.iter().any(|stem| tree.names.text(name).contains(stem));
+        let mut controlled = (first.index()..=last.index()).map(StatementId::new).filter(|&id| !self.root_only[id]);
+        for id in controlled.by_ref().take(MAX_CONTROLLED) {
             match tree.statements[id].kind.executed() {
+                StatementKind::Call { procedure } if stops(procedure.parts[0].name.name) => {}
                 StatementKind::Assignment { target, .. } => targets.push(local(target)?),
                 StatementKind::Exit(None) if search.is_some() => {}
                 StatementKind::InputOutput(transfer) if matches!(transfer.operation, Write | Print) => {}
@@ -302,6 +345,6 @@ impl FactReader<'_> {
                 _ => return None,
             }
         }
-        Some(targets)
+        controlled.next().is_none().then_some(targets)
     }
 }

@@ -47,6 +47,7 @@ struct Message<'t> {
     reference: &'t Reference,
     symbol: &'t Symbol,
     type_: ItemType,
+    elements: Option<i64>,
     /// The ways in which the callee may transfer the buffer.
     ways: Vec<(Transfer, Datatype)>,
 }
@@ -86,8 +87,9 @@ impl<'t> CallSite<'t> {
             };
             ways.extend(all.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
         }
-        let type_ = ItemType::of_reference(self.tree, self.names, self.id, reference)?;
-        Some(Message { buffer, reference, symbol, type_, ways })
+        let (type_, elements) =
+            ItemReader { tree: self.tree, names: self.names, statement: self.id }.type_and_size(buffer);
+        Some(Message { buffer, reference, symbol, type_: type_?, elements, ways })
     }
 
     fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
@@ -102,11 +104,11 @@ impl<'t> CallSite<'t> {
         };
         let size = |type_, bytes: i64| if type_ == Complex { bytes.saturating_mul(2) } else { bytes };
         let own = size(type_, if type_ == Character { declared.length.unwrap_or(1) } else { kind.unwrap_or(4) });
-        let &(transfer, (name, other, bytes)) = ways.iter().max_by_key(|(_, datatype)| datatype.2)?;
+        let &(transfer, (name, other, bytes)) = ways.iter().max_by_key(|(_, (.., bytes))| bytes)?;
         // With an explicit interface, the buffer has the type of the dummy argument, so the fault is in the wrapper.
         let is_explicit = transfer.is_type_checked || self.symbol(self.call)?.kind.interface().is_some();
         let (count, is_fixed) = (self.count(transfer), matches!(transfer.datatype, Operand::Fixed(_)));
-        if is_explicit && is_fixed || count == Some(0) || ways.iter().any(|way| fits(way.1)) {
+        if is_explicit && is_fixed || count == Some(0) || ways.iter().any(|&(_, datatype)| fits(datatype)) {
             return None;
         }
         let type_text = type_.keyword() + &kind.map_or(String::new(), |kind| format!("({kind})"));
@@ -126,11 +128,10 @@ impl<'t> CallSite<'t> {
             symbol.equivalenced || symbol.in_common && bounds.is_none() || is_open && part(other) != part(type_);
         let is_work_space = is_fixed && sent <= own && (bounds.is_some() || type_ == Character);
         let is_computed = transfer.is_reduced && [type_, other].map(part).contains(&Real);
+        let may_count_parts = is_overlay || own == 1 || sent == 1 || is_scaled && !is_computed;
         if own == sent && !is_computed {
             finding.lower(MpiReason::EqualSizes);
-        } else if is_work_space
-            || count != Some(1) && (is_overlay || own == 1 || sent == 1 || is_scaled && !is_computed)
-        {
+        } else if is_work_space || count != Some(1) && may_count_parts {
             finding.lower(MpiReason::RawStorage);
         }
         Some(finding)
@@ -140,13 +141,12 @@ impl<'t> CallSite<'t> {
         let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
         let is_array = self.names.shapes(self.tree, self.id, message.reference).last()?.is_some();
         let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
-        let mut ways = message.ways.iter().filter(|(_, datatype)| datatype.1 == Character).map(|way| way.0);
+        let mut ways = message.ways.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(it, _)| it);
         let transfer = ways.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
         let count = self.count(transfer).filter(|_| ways.all(|it| it.count == transfer.count))?;
-        // The count for an array of strings may be its number of elements by mistake.
-        let (_, elements) =
-            ItemReader { tree: self.tree, names: self.names, statement: self.id }.type_and_size(message.buffer);
-        let length = if elements == Some(count) { length.checked_mul(count)? } else { length };
+        // The count for an array of strings may be only its size or only its length. A wrapper may loop over it.
+        let is_one_element = count == length && matches!(transfer.datatype, Operand::Argument(..));
+        let length = length.checked_mul(message.elements.filter(|&it| it == count || is_one_element).unwrap_or(1))?;
         let fault =
             (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
         let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);

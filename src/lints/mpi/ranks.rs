@@ -1,80 +1,72 @@
 //! Finds the statements that only one rank executes.
 
-use camfort_syntax::forms::{as_reference, unparenthesised};
-use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, Name, StatementId, StatementKind, Tree, UnaryOperator,
-};
-use oxc_index::{IndexVec, index_vec};
-use rustc_hash::FxHashSet;
+use std::ops::Range;
+
+use camfort_syntax::BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Or};
+use camfort_syntax::StatementKind::{Cycle, ElseIf, Exit, GoTo, If, IfThen, Return};
+use camfort_syntax::forms::{Shifted, as_reference, unparenthesised};
+use camfort_syntax::{ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator};
+use rustc_hash::FxHashMap;
 
 /// Parts of the usual names for a rank, and for a flag that is true on one rank.
 const RANK_STEMS: [&str; 10] = ["rank", "root", "master", "main", "proc", "task", "node", "myid", "mype", "monitor"];
 /// The usual names that are too short to be recognised as parts.
 const RANK_NAMES: [&str; 10] = ["me", "iam", "nid", "id", "my_id", "pe", "my_pe", "mpp_pe", "lwp", "lwm"];
+/// Parts of names that contain a stem, but stand for a number of ranks or for something unrelated.
+const OTHER_STEMS: [&str; 11] =
+    ["domain", "remain", "preproc", "postproc", "nproc", "ntask", "nnode", "procs", "tasks", "nodes", "ranks"];
 
-/// Returns for each statement whether only one rank executes it. A one-line IF counts as its action.
-pub(super) fn root_only(tree: &Tree) -> IndexVec<StatementId, bool> {
-    let ranks = FxHashSet::from_iter(tree.statements.iter().filter_map(|statement| {
-        let StatementKind::Call { procedure } = statement.kind.executed() else { return None };
-        let is_inquiry = tree.names.text(procedure.parts[0].name.name) == "mpi_comm_rank";
-        last_name(procedure.arguments().nth(1).filter(|_| is_inquiry)?.expression()?)
-    }));
-    let is_rank = |name: Name| {
-        let text = tree.names.text(name);
-        let has_stem = |stem: &&str| text.contains(stem) && !text.contains("domain");
-        ranks.contains(&name) || RANK_NAMES.contains(&text) || RANK_STEMS.iter().any(has_stem)
+/// Tests whether an operand has a usual name for a rank, or for a flag that is true on one rank.
+pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
+    let name = as_reference(operand).and_then(|it| it.parts.last()).map_or("", |it| tree.names.text(it.name.name));
+    let has_any = |stems: &[&str]| stems.iter().any(|stem| name.contains(stem));
+    RANK_NAMES.contains(&name) || has_any(&RANK_STEMS) && (!has_any(&OTHER_STEMS) || name.starts_with("main"))
+}
+
+/// Visits each condition's [`selectors`], with its statement and the statements that only one rank executes if the
+/// selector is a rank. A one-line IF counts as its action.
+pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
+    let statements = || tree.statements.iter_enumerated();
+    let labels = FxHashMap::from_iter(statements().filter_map(|(id, it)| Some(((tree.unit_of[id], it.label?), id))));
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other statements do not jump")]
+    let destination = |jump: StatementId| match tree.statements[jump].kind.executed() {
+        GoTo(label) => labels.get(&(tree.unit_of[jump], *label)).copied(),
+        Return(_) => tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last)),
+        Cycle(_) | Exit(_) => std::iter::successors(tree.construct_of[jump], |&it| tree.constructs[it].parent)
+            .find_map(|it| (tree.constructs[it].kind == ConstructKind::Do).then_some(tree.constructs[it].last)),
+        _ => None,
     };
-    let mut marks = index_vec![false; tree.statements.len()];
-    // The root alone executes the statements before `end`. The other ranks rejoin it at `label`, if they jumped.
-    let (mut end, mut label) = (StatementId::new(0), None);
-    for (id, statement) in tree.statements.iter_enumerated() {
-        if label.is_some() && statement.label == label {
-            (end, label) = (id, None);
-        }
-        marks[id] |= id < end;
-        let Some(unit) = tree.unit_of[id].filter(|_| !marks[id]).map(|unit| &tree.units[unit]) else { continue };
-        if let StatementKind::If { condition, action } = &statement.kind {
-            marks[id] = selects_root(condition, true, &is_rank);
-            let target = if let StatementKind::GoTo(target) = action.kind { Some(target) } else { None };
-            let leaves = target.is_some() || matches!(action.kind, StatementKind::Return(_));
-            if leaves && selects_root(condition, false, &is_rank) {
-                (end, label) = (unit.contains.unwrap_or(unit.last), target);
-            }
-        } else if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind
-            && let Some(construct) = tree.construct_of[id].map(|construct| &tree.constructs[construct])
+    for (id, statement) in statements() {
+        let (condition, next, end) = if let If { condition, .. } = &statement.kind {
+            (condition, id + 1, destination(id).unwrap_or(id))
+        } else if let IfThen(condition) | ElseIf(condition, _) = &statement.kind
+            && let Some(block) = tree.construct_of[id].map(|construct| &tree.constructs[construct])
         {
-            let next =
-                *construct.headers.get(construct.headers.partition_point(|&it| it <= id)).unwrap_or(&construct.last);
-            for (outcome, branch) in [(true, id..next), (false, next..construct.last)] {
-                if !branch.is_empty() && selects_root(condition, outcome, &is_rank) {
-                    marks[branch].raw.fill(true);
-                }
-            }
+            let next = *block.headers.get(block.headers.partition_point(|&it| it <= id)).unwrap_or(&block.last);
+            let always_jumps = next > id && tree.statements[next - 1].kind.action().is_none();
+            (condition, next, always_jumps.then(|| destination(next - 1)).flatten().unwrap_or(id).max(block.last))
+        } else {
+            continue;
+        };
+        for (outcome, branch) in [(true, id..next), (false, next..end)].into_iter().filter(|(_, it)| !it.is_empty()) {
+            selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
         }
-    }
-    marks
-}
-
-/// Tests whether a condition has this outcome on only one rank.
-fn selects_root(condition: &Expression, outcome: bool, is_rank: &dyn Fn(Name) -> bool) -> bool {
-    let names_rank = |operand: &Expression| last_name(operand).is_some_and(is_rank);
-    let kind = &unparenthesised(condition).kind;
-    if let ExpressionKind::Unary(UnaryOperator::Not, operand) = kind {
-        return selects_root(operand, !outcome, is_rank);
-    }
-    let ExpressionKind::Binary(operations) = kind else { return outcome && names_rank(condition) };
-    let mut operands = operations.operands();
-    match (operations.rest[0].0, outcome) {
-        (BinaryOperator::And, true) | (BinaryOperator::Or, false) => {
-            operands.any(|it| selects_root(it, outcome, is_rank))
-        }
-        (BinaryOperator::Equal, true) | (BinaryOperator::NotEqual | BinaryOperator::Greater, false) => {
-            operands.any(names_rank)
-        }
-        _ => false,
     }
 }
 
-fn last_name(expression: &Expression) -> Option<Name> {
-    Some(as_reference(expression)?.parts.last()?.name.name)
+/// Returns the operands that, if one is a rank or a flag for a rank, give a condition this outcome on only one rank.
+pub(super) fn selectors(condition: &Expression, outcome: bool) -> Vec<&Expression> {
+    let condition = unparenthesised(condition);
+    if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
+        return selectors(operand, !outcome);
+    }
+    let ExpressionKind::Binary(chain) = &condition.kind else { return Vec::from_iter(outcome.then_some(condition)) };
+    let (operator, right) = &chain.rest[0];
+    let is_one = || Shifted::new(right) == Shifted::literal(1);
+    match (operator, outcome) {
+        (And, true) | (Or, false) => chain.operands().flat_map(|it| selectors(it, outcome)).collect(),
+        (Equal | LessEqual, true) | (NotEqual | Greater, false) => chain.operands().collect(),
+        (Less, true) | (GreaterEqual, false) if is_one() => chain.operands().collect(),
+        _ => Vec::new(),
+    }
 }

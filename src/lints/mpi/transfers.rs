@@ -5,7 +5,7 @@ use std::path::Path;
 
 use rustc_hash::FxHashMap;
 
-use super::facts::{Call, Key, ProcedureFacts, Role, key};
+use super::facts::{Call, Key, ProcedureFacts, key};
 use crate::formats::items::ItemType::{self, Character, Complex, Integer, Logical, Real};
 
 /// The maximum number of wrappers around an MPI call, and of copies of a datatype, that are followed.
@@ -62,9 +62,10 @@ impl Operand {
     /// Translates an operand of a callee to an operand of its caller.
     fn through(self, call: &Call, caller: &ProcedureFacts) -> Operand {
         let Operand::Argument(..) = self else { return self };
-        let actual = self.find(call.arguments.iter().map(|it| it.0)).and_then(|at| call.arguments[at].1);
-        match caller.dummies.iter().position(|&(_, dummy)| Some(dummy) == actual) {
-            Some(at) => Operand::Argument(at, caller.dummies[at].0),
+        let index = self.find(call.arguments.iter().map(|&(keyword, _)| keyword));
+        let (_, actual) = index.map(|at| call.arguments[at]).unwrap_or_default();
+        match caller.dummies.iter().enumerate().find(|(_, (_, dummy))| Some(*dummy) == actual) {
+            Some((at, &(keyword, _))) => Operand::Argument(at, keyword),
             None => actual.map_or(Operand::Unknown, Operand::Fixed),
         }
     }
@@ -137,16 +138,14 @@ impl Transfers {
                 }
             }
         }
+        let creators = ["mpi_type_commit", "mpi_type_match_size", "mpi_type_create_f90_real"].map(key);
         for (_, procedure) in program {
             let mut add = |variable, value| _ = all.values.entry(variable).or_default().insert(value);
-            let commits = procedure.calls.iter().filter(|call| call.callee == key("mpi_type_commit"));
-            let derived = commits.filter_map(|call| call.arguments.first()?.1);
-            derived.chain(procedure.dummies.iter().map(|it| it.1)).for_each(|variable| add(variable, None));
-            for &(variable, role) in &procedure.roles {
-                if let Role::Holds(value) = role {
-                    add(variable, Some(value));
-                }
-            }
+            let creations = procedure.calls.iter().filter(|call| creators.contains(&call.callee));
+            let created = creations.flat_map(|call| &call.arguments).filter_map(|&(_, variable)| variable);
+            created.chain(procedure.dummies.iter().map(|&(_, dummy)| dummy)).for_each(|variable| add(variable, None));
+            let copies = procedure.copies().filter(|&(_, value)| value != key("mpi_datatype_null"));
+            copies.for_each(|(variable, value)| add(variable, Some(value)));
         }
         all
     }
@@ -161,7 +160,7 @@ impl Transfers {
         let (mut found, mut names) = (Vec::new(), BTreeSet::from([name]));
         for _ in 0..MAX_DEPTH {
             for name in std::mem::take(&mut names) {
-                let predefined = |name: Key| DATATYPES.iter().copied().find(|datatype| key(datatype.0) == name);
+                let predefined = |name: Key| DATATYPES.iter().copied().find(|(text, ..)| key(text) == name);
                 let values = self.values.get(&name);
                 if let Some(own) = predefined(name) {
                     // A program may redefine MPI_REAL as another datatype.
