@@ -14,8 +14,8 @@ use camfort_syntax::IoOperation::{Print, Write};
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
-    DoControl, DummyArgument, Expression, Name, Reference, StatementId, StatementKind, UnitKind, construct_part,
-    intrinsics,
+    DoControl, DummyArgument, Expression, ExpressionKind, Name, Reference, StatementId, StatementKind, UnitKind,
+    construct_part, intrinsics,
 };
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -65,7 +65,7 @@ pub(super) enum Role {
     Used,
     /// The value is used to compute this other variable, or the argument in this [slot](Call::slots).
     Feeds(Key),
-    /// The variable gets a value that is not constant, or may get one through its address.
+    /// The variable gets a value that is not a constant default, or may get one through its address.
     Defined,
     /// The variable gets the value of this name, which may be a datatype or a rank, or tests it for one value.
     Holds(Key),
@@ -274,6 +274,11 @@ impl FactReader<'_> {
                 Access::Assigned => {
                     assigned = Some(found);
                     let StatementKind::Assignment { value, .. } = kind.executed() else { return };
+                    let is_certain = tree.construct_of[id].is_none() && kind.action().is_none();
+                    let is_reset = reference.as_name().is_some() && matches!(value.kind, ExpressionKind::Literal(_));
+                    if is_certain && is_reset && !facts.reads.is_empty() {
+                        add(found, Role::Defined);
+                    }
                     let sources = selectors(value, true).into_iter().filter_map(|it| self.keys.variable(id, it));
                     sources.for_each(|source| add(found, Role::Holds(source)));
                 }

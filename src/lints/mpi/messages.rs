@@ -7,7 +7,7 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::names::{BaseType, Resolved, Symbol};
 use camfort_syntax::forms::{as_name, as_reference, form};
 use camfort_syntax::print::{Style, expression_text};
-use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree};
+use camfort_syntax::{Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashSet;
 
 use super::facts::{Keys, key};
@@ -15,6 +15,9 @@ use super::rules::{MPI_COUNT, MPI_DATATYPE, MpiReason};
 use super::transfers::{Datatype, Operand, Transfer, Transfers};
 use crate::formats::items::ItemReader;
 use crate::formats::items::ItemType::{self, Character, Complex, Real};
+
+/// The maximum number of statements before a message that are searched for a call that fills its buffer.
+const MAX_PREPARATION: usize = 8;
 
 /// Returns the M001 and M002 findings of a file, at most one for each statement.
 pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Finding> {
@@ -33,7 +36,7 @@ pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Findin
                 Some(finding) => found.push((choice, finding)),
                 None => fitting.extend(choice),
             }
-            found.extend(site.short_count(&message).map(|finding| (None, finding)));
+            found.extend(site.short_count(&message, &keys, transfers).map(|finding| (None, finding)));
         }
     }
     found.retain(|(choice, _)| !choice.is_some_and(|choice| fitting.contains(&choice)));
@@ -137,7 +140,7 @@ impl<'t> CallSite<'t> {
         Some(finding)
     }
 
-    fn short_count(self, message: &Message<'_>) -> Option<Finding> {
+    fn short_count(self, message: &Message<'_>, keys: &Keys<'_>, all: &Transfers) -> Option<Finding> {
         let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
         let is_array = self.names.shapes(self.tree, self.id, message.reference).last()?.is_some();
         let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
@@ -151,6 +154,15 @@ impl<'t> CallSite<'t> {
             (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
         let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);
         finding.help("compute the count with LEN");
+        let part = [message.buffer, self.argument(transfer.count)?].map(|it| Some(form(it)));
+        let fills_part = |statement: &Statement| {
+            let StatementKind::Call { procedure } = &statement.kind else { return false };
+            let passes = |wanted| procedure.arguments().any(|it| it.expression().map(form) == wanted);
+            part.into_iter().all(passes) && all.of_procedure(keys.callee(self.id, procedure)).is_empty()
+        };
+        if self.tree.statements[..self.id].iter().rev().take(MAX_PREPARATION).any(fills_part) {
+            finding.lower(MpiReason::PartInUse);
+        }
         Some(finding)
     }
 

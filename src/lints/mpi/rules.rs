@@ -63,9 +63,10 @@ broadcast, is not a use. A test for one rank is recognised by MPI_COMM_RANK or b
 };
 
 camfort_diagnostics::reasons! {
-    /// A reason why a datatype that does not match its buffer may still transfer the right bytes.
+    /// A reason why a datatype or count that does not match its buffer may still transfer the right bytes.
     pub(super) enum MpiReason {
         EqualSizes => Note: "Both types have the same size by default, so the bytes arrive unchanged",
         RawStorage => Note: "The buffer may be storage for another type, or the count may make up for the size",
+        PartInUse => Note: "An earlier call passes the same string and count, so only this part may be in use",
     }
 }
