@@ -42,7 +42,7 @@ static FORMAT_MISMATCH: Rule = Rule {
     explanation: "\
 **What it does.** Reports an item of a READ, WRITE or PRINT statement whose edit descriptor is for another type, or is
 missing. It follows repeat counts, implied DO loops and format reversion. The format must be a FORMAT statement, a
-constant, or a variable that the previous statement sets. `A` with a number and `L` with an integer are notes.
+literal or a named constant. `A` with a number and `L` with an integer are notes.
 
 **Why it matters.** The statement compiles, but fails when it runs, often in place of an error message.",
     bad_example: Example::File("subroutine show(dt)\n  real :: dt\n  print '(a,i6)', 'dt', dt\nend subroutine\n"),
@@ -83,7 +83,6 @@ impl Family for Formats {
         let check = |id: StatementId| {
             let StatementKind::InputOutput(transfer) = tree.statements[id].kind.executed() else { return None };
             let format = unparenthesised(format_specifier(file, transfer)?);
-            let format = just_assigned(tree, id, format).unwrap_or(format);
             let (text, span) = if let ExpressionKind::Literal(literal) = &format.kind
                 && let LiteralKind::Integer(label) = literal.kind
             {
@@ -105,11 +104,8 @@ impl Family for Formats {
             finding.cite(location(span), "the format");
             finding.concerns(&quoted);
             if mismatch(false).is_ok() {
-                finding.lower(if letter == Some(b'l') {
-                    FormatReason::IntegerAsLogical
-                } else {
-                    FormatReason::TextInNumber
-                });
+                let is_logical = letter == Some(b'l');
+                finding.lower(if is_logical { FormatReason::IntegerAsLogical } else { FormatReason::TextInNumber });
             }
             Some(finding)
         };
@@ -124,13 +120,6 @@ fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Op
         control.keyword.map_or(*at == usize::from(transfer.bracketed), |it| file.tree().names.text(it.name) == "fmt")
     })?;
     format.value.as_ref().filter(|_| is_transfer && !transfer.items.is_empty())
-}
-
-/// Returns the value that the statement before `id` assigns to a variable, unless a jump may bypass it.
-fn just_assigned<'t>(tree: &'t Tree, id: StatementId, variable: &Expression) -> Option<&'t Expression> {
-    let previous = &tree.statements[StatementId::new(id.index().checked_sub(1)?)];
-    let StatementKind::Assignment { target, value, .. } = &previous.kind else { return None };
-    (tree.statements[id].label.is_none() && target.as_name()?.name == as_name(variable)?).then_some(value)
 }
 
 /// Returns the value of a named character constant. Other files are known only in their primary configuration.
@@ -213,11 +202,8 @@ impl<'t> FormatControl<'t> {
             if latest.is_empty() || limits::exceeds!(self.comparisons, MAX_COMPARISONS) {
                 break;
             }
-            latest = if count.is_some() || round == 0 {
-                step(self, latest)?
-            } else {
-                step(self, latest).unwrap_or_default()
-            };
+            let must_succeed = count.is_some() || round == 0;
+            latest = if must_succeed { step(self, latest)? } else { step(self, latest).unwrap_or_default() };
             latest.retain(|&position| count.is_some() || all.insert(position));
         }
         let reached = if count.is_some() { latest } else { all };
