@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Registry, rules};
 use camfort_inputs::Inputs;
-use camfort_lints::{axes, calls, formats, loops, mpi, parallel, twins, undefined};
+use camfort_lints::{axes, calls, loops, mpi, parallel, twins, undefined};
 use camfort_project::analysis::Analysis;
 use camfort_requires::Requires;
 use camfort_shapes::Shapes;
@@ -21,7 +21,6 @@ pub const RULES: Registry = Registry::new(&[
     Shapes::RULES,
     Requires::RULES,
     Inputs::RULES,
-    formats::RULES,
     mpi::RULES,
     axes::RULES,
     twins::RULES,

@@ -1,6 +1,6 @@
 //! C004: one variable is passed as an input and as a result, and the callee reads an element after writing it.
 
-use camfort_diagnostics::Finding;
+use camfort_diagnostics::{Finding, Location};
 use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, difference, place_term, substitute};
 use camfort_semantics::values::accesses::{
     AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin,
@@ -11,7 +11,7 @@ use camfort_source::limits;
 use camfort_syntax::forms::{as_reference, form};
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Section, StatementKind};
 
-use super::call::{ResolvedCall, line_of};
+use super::call::{ResolvedCall, cite_callee};
 use super::reasons::CallReason;
 use super::rules::ALIASED_ARGUMENTS;
 use super::signature::{DummyUsage, Signature};
@@ -49,12 +49,16 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
             let (write, read, is_decided) = AliasedBody { body, unit, passed: &passed }.conflict(result, input)?;
             let message =
                 format!("'{}' overwrites its input '{input}', which is also passed as '{result}'", callee.name);
-            let mut finding = call.finding(&ALIASED_ARGUMENTS, actuals[pair[0]]?.span, "passed twice", message);
-            let [write, read] = [write, read].map(|access| line_of(body, access.span));
-            finding.remark(format!("An element is written at {write}, and then read at {read}"));
+            let actual = actuals[pair[0]]?;
+            let mut finding = call.finding(&ALIASED_ARGUMENTS, actual.span, "passed twice", message);
+            let [write, read] = [write, read].map(|access| Location::from_span(body.file.view.texts(), access.span));
+            cite_callee(&mut finding, write, "an element is written");
+            cite_callee(&mut finding, read, "the element is then read");
             finding.help("pass a copy as the input");
             if !is_decided {
                 finding.lower(CallReason::UndecidedCondition);
+            } else if call.is_ignored(actual) {
+                finding.lower(CallReason::IgnoredResult);
             }
             Some(finding)
         })

@@ -4,11 +4,11 @@ use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
 use std::path::PathBuf;
 
-use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_diagnostics::{Finding, Location, Rule, paths};
 use camfort_math::symbolic::{Term, constant};
 use camfort_project::program::calls::{CallSite, ExternalProcedures};
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::Symbol;
+use camfort_semantics::names::{Symbol, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::{Expression, ExpressionKind, Literal, LiteralKind, UnitId};
@@ -17,7 +17,7 @@ use rustc_hash::FxHashMap;
 
 use super::signature::{ProgramSignatures, Signature};
 use super::types::FileTypes;
-use crate::context::{FileContext, ProcedureContext};
+use crate::context::{FileContext, MentionContext, ProcedureContext};
 
 /// A file whose calls are checked.
 pub(super) struct CallingFile<'f, 't> {
@@ -105,9 +105,9 @@ impl ResolvedCall<'_, '_> {
         let view = self.file.opened.borrow_mut().entry(callee.file.clone()).or_insert_with(open).clone()?;
         let file = &FileContext::new(&view);
         let (procedures, text) = (file.accesses().procedures.public_procedures(), |name| view.tree().names.text(name));
-        let found =
-            procedures.iter().find(|it| it.1.map(text) == callee.module.as_deref() && text(it.2) == callee.name);
-        ask(ProcedureContext { file, id: found?.0 })
+        let wanted = (callee.module.as_deref(), callee.name.as_str());
+        let &(id, ..) = procedures.iter().find(|&&(_, module, name)| (module.map(text), text(name)) == wanted)?;
+        ask(ProcedureContext { file, id })
     }
 
     /// Returns the actual argument of each dummy argument.
@@ -130,6 +130,20 @@ impl ResolvedCall<'_, '_> {
         Some(names.symbol(names.symbol_at(self.site.statement, reference.parts[0].name.name)?))
     }
 
+    /// Tests whether an actual argument is a local variable that is read only by passing it to this callee.
+    pub(super) fn is_ignored(&self, actual: &Expression) -> bool {
+        let (tree, Some(symbol)) = (self.caller.file.tree(), self.symbol(actual)) else { return false };
+        let is_shared = symbol.use_associated || symbol.in_common || symbol.equivalenced || symbol.is_target;
+        let mentions = self.caller.mentions().all().iter();
+        matches!(symbol.kind, SymbolKind::Variable)
+            && symbol.scope == self.caller.file.names().scope_of(tree.units[self.caller.id].last)
+            && !(is_shared || symbol.is_dummy || symbol.is_result || symbol.is_pointer)
+            && mentions.filter(|it| it.is_read() && it.reference.parts[0].name.name == symbol.name).all(|mention| {
+                matches!(mention.context, MentionContext::Argument { procedure, .. }
+                    if tree.names.text(procedure.parts[0].name.name) == self.site.name)
+            })
+    }
+
     /// Returns the value of an integer constant, or 0 or 1 for a logical literal.
     pub(super) fn value(&self, actual: &Expression) -> Option<Term> {
         if let ExpressionKind::Literal(Literal { kind: LiteralKind::Logical(flag), .. }) = actual.kind {
@@ -149,8 +163,10 @@ impl ResolvedCall<'_, '_> {
     }
 }
 
-/// Returns the file and line of a span, for a finding in another file.
-pub(super) fn line_of(procedure: ProcedureContext<'_, '_>, span: Span) -> String {
-    let (path, start, _) = procedure.file.view.texts().locate(span);
-    format!("{}:{}", path.file_name().unwrap_or_default().display(), start.line)
+/// Marks evidence in a callee. A remark repeats it for another file, whose lines are not shown.
+pub(super) fn cite_callee(finding: &mut Finding, location: Location, fact: &str) {
+    if location.path != finding.location.path {
+        finding.remark(format!("At {}:{}, {fact}", paths::text(&location.path), location.start.line));
+    }
+    finding.cite(location, fact);
 }

@@ -20,7 +20,7 @@ use crate::context::MentionContext;
 pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
     // A project's own version of these libraries is a stub, and the real procedures accept any type.
     let is_stub = |name: &str| MPI.iter().chain(NETCDF).any(|prefix| name.starts_with(prefix));
-    let name = call.site.external.filter(|name| !is_stub(name) && !call.site.has_keywords())?;
+    let name = call.site.external.filter(|name| !is_stub(name) && !callee.is_bound && !call.site.has_keywords())?;
     let (mut finding, view) = (mismatch(call, callee)?, call.caller.file.view);
     // The collected configurations of the callee need not include the caller's combination of macros.
     if view.project().is_affected(&callee.file, view.configuration()) {
@@ -101,16 +101,23 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
         matches!(&actual.kind, ExpressionKind::Literal(it) if names.text(it.text).chars().all(|c| "0.de+".contains(c)));
     let is_array = symbol.is_some_and(|symbol| symbol.shape.is_some());
     let is_reinterpreted = given.base != expected.base && (symbol.is_some() || given.base == BaseType::Character);
-    let is_narrowed = !dummy.is_array && !dummy.is_assigned && given.bytes() >= expected.bytes();
+    let has_room = given.bytes() >= expected.bytes();
+    let is_narrowed = !dummy.is_array && !dummy.is_assigned && has_room;
+    let result_fits =
+        dummy.is_assigned && has_room && !matches!(expected.base, BaseType::Character | BaseType::Complex);
     let is_passed_on = dummy.usage == DummyUsage::PassedOn;
     let is_buffer = is_array && is_storage || dummy.is_array && is_passed_on;
+    let is_real_part =
+        given.base == BaseType::Complex && !differ(ArgumentType { base: BaseType::Real, ..given }, expected);
     let reason = if dummy.usage == DummyUsage::Unused {
         Some(CallReason::UnusedArgument)
     } else if is_reinterpreted && (dummy.is_array || is_passed_on) || is_buffer {
         Some(CallReason::UntypedStorage)
     } else if dummy.usage < DummyUsage::Always && (is_zero || is_storage) {
         Some(CallReason::Placeholder)
-    } else if is_narrowed && (is_zero || !given.base.is_data() && !expected.base.is_data()) {
+    } else if is_storage && result_fits && call.is_ignored(actual) {
+        Some(CallReason::IgnoredResult)
+    } else if is_narrowed && (is_zero || is_real_part || !given.base.is_data() && !expected.base.is_data()) {
         Some(CallReason::SameBits)
     } else {
         tolerance(call, given, expected)

@@ -1,6 +1,6 @@
 //! C005: an optional argument is used where it may be absent.
 //!
-//! A wrong PRESENT test is reported in the procedure. Any other unguarded use becomes part of the signature, and is
+//! A wrong PRESENT test is reported in the procedure. An unguarded use also becomes part of the signature, and is
 //! reported at each call that omits the argument and reaches the use.
 
 use camfort_diagnostics::{Finding, Location};
@@ -18,7 +18,7 @@ use camfort_syntax::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::call::{ResolvedCall, line_of};
+use super::call::{ResolvedCall, cite_callee};
 use super::reasons::CallReason;
 use super::rules::ABSENT_OPTIONAL;
 use super::signature::Signature;
@@ -34,15 +34,23 @@ const MAX_BRANCH: usize = 2;
 #[derive(Clone, PartialEq, Hash, Serialize, Deserialize)]
 pub(super) struct OptionalUse {
     dummy: String,
-    line: String,
+    location: Location,
     /// The condition that the use is executed.
     reached: Condition,
-    /// The condition that the procedure avoids the use other than by a STOP or an empty loop.
+    /// The condition that the procedure avoids the use other than by a STOP.
     avoided: Condition,
-    /// The variables of the conditions that stand for the presence (`true`) or the value of a named argument.
-    inputs: Vec<(SymbolicVariable, String, bool)>,
+    /// The variables of the conditions that stand for something that a call decides.
+    inputs: Vec<CallInput>,
     /// Whether the procedure has a PRESENT test for the argument.
     is_tested: bool,
+}
+
+/// A symbolic variable that stands for the presence or the value of a dummy argument.
+#[derive(Clone, PartialEq, Hash, Serialize, Deserialize)]
+struct CallInput {
+    variable: SymbolicVariable,
+    dummy: String,
+    is_presence: bool,
 }
 
 /// Returns the finding on a call that omits an argument which the callee uses.
@@ -52,19 +60,20 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
     let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
     let uses = callee.optional_uses.iter().filter(|used| actual(&used.dummy) == Some(None)).filter_map(|used| {
         let passed = |variable| {
-            let (_, name, is_presence) = used.inputs.iter().find(|input| input.0 == variable)?;
-            let Some(actual) = actual(name)? else { return is_presence.then(|| constant(0)) };
-            let may_be_absent = call.symbol(actual).is_some_and(|it| it.is_optional);
+            let CallInput { dummy, is_presence, .. } = used.inputs.iter().find(|input| input.variable == variable)?;
+            let Some(actual) = actual(dummy)? else { return is_presence.then(|| constant(0)) };
+            let may_be_absent =
+                call.symbol(actual).is_some_and(|it| it.is_optional || it.is_pointer || it.is_allocatable);
             if *is_presence { (!may_be_absent).then(|| constant(1)) } else { call.value(actual) }
         };
         let is_certain = solver.is_impossible(&[used.avoided.substitute(&passed)?]);
         ((is_certain || !used.is_tested) && solver.is_possible(&[used.reached.substitute(&passed)?]))
             .then_some((used, is_certain))
     });
-    let (OptionalUse { dummy, line, .. }, is_certain) = uses.min_by_key(|&(_, is_certain)| !is_certain)?;
+    let (OptionalUse { dummy, location, .. }, is_certain) = uses.min_by_key(|&(_, is_certain)| !is_certain)?;
     let message = format!("'{}' uses the optional argument '{dummy}', which this call omits", callee.name);
     let mut finding = call.finding(&ABSENT_OPTIONAL, call.site.span, &format!("called without '{dummy}'"), message);
-    finding.remark(format!("'{dummy}' is used at {line}"));
+    cite_callee(&mut finding, location.clone(), &format!("'{dummy}' is used"));
     if !is_certain {
         finding.lower(CallReason::UndecidedCondition);
     }
@@ -74,10 +83,10 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
 /// Returns the uses of optional arguments that only a call can show to be wrong.
 pub(super) fn unguarded_uses(procedure: ProcedureContext<'_, '_>) -> Vec<OptionalUse> {
     let body = OptionalBody::new(procedure);
-    let plain = body.uses.iter().filter(|&&(id, name)| body.wrong_guard(id, name).is_none());
+    let plain = body.uses.iter().filter(|&&(id, name)| body.wrong_guard(id, name) != Some(name.name));
     // In MERGE or a conditional expression, a test in the same statement selects the value.
     let untested =
-        plain.filter(|&&(id, name)| body.is_in_action(id, name) || body.tests.iter().all(|test| test.0 != id));
+        plain.filter(|&&(id, name)| body.is_in_action(id, name) || body.tests.iter().all(|&(at, _)| at != id));
     untested.filter_map(|&(id, name)| body.describe(id, name)).collect()
 }
 
@@ -97,6 +106,9 @@ pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> 
         finding.blame(locate(name.span), "may be absent");
         finding.help(format!("test 'present({dummy})' in an IF statement of its own"));
         finding.concerns(&dummy);
+        if tested != dummy {
+            finding.lower(CallReason::PassedTogether);
+        }
         Some(finding)
     }));
     findings.dedup_by(|next, first| next.message == first.message);
@@ -173,7 +185,17 @@ impl<'f, 't> OptionalBody<'f, 't> {
                 || dummy.and_then(|at| row.arguments.get(at)).is_none_or(|it| it.is_optional);
         }
         let dummy = symbol.kind.interface().and_then(|interface| interface.dummy_for(argument, position, names));
-        (symbol.shape.is_none() || call.parts.len() > 1) && dummy.is_none_or(|dummy| dummy.properties.optional)
+        // A procedure of the same file may be known to read its own optional scalar without a test.
+        let is_needed = || {
+            let location =
+                resolved.symbol_at(id, callee).and_then(|it| self.procedure.file.accesses().procedures.location(it));
+            let is_read = |it: &DataAccess| it.callee_read.is_some() && it.subscripts.is_empty();
+            let is_actual = |it: &&DataAccess| it.span.start == actual.parts[0].name.span.start;
+            location.is_some_and(|it| it.own_unit().is_some())
+                && self.procedure.accesses().within(id..=id).iter().filter(is_actual).any(is_read)
+        };
+        (symbol.shape.is_none() || call.parts.len() > 1)
+            && dummy.is_none_or(|dummy| dummy.properties.optional && !is_needed())
     }
 
     fn is_in_action(&self, id: StatementId, name: Identifier) -> bool {
@@ -217,7 +239,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
             return Some(name.name);
         }
         let (condition, header, last) = self.branches(id, name).next()?;
-        let others = self.references.iter().filter(|it| (header..=last).contains(&it.0) && it.1 != name.name);
+        let others = self.references.iter().filter(|(at, used)| (header..=last).contains(at) && *used != name.name);
         self.tested(as_reference(condition)?).filter(|_| last <= header + MAX_BRANCH && others.count() == 1)
     }
 
@@ -227,7 +249,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
         let is_certain =
             |it: &&DataAccess| !it.is_whole || !matches!(it.kind, AccessKind::MayRead | AccessKind::MayWrite);
         let access = unit.within(id..=id).iter().filter(is_certain).find(|it| it.span.start == name.span.start)?;
-        let tests = Vec::from_iter(self.tests.iter().filter(|test| test.1 == name.name).map(|test| test.0));
+        let tests = Vec::from_iter(self.tests.iter().filter_map(|&(at, tested)| (tested == name.name).then_some(at)));
         let is_asserted =
             tests.iter().any(|&it| it < id && matches!(tree.statements[it].kind, StatementKind::Call { .. }));
         if is_asserted
@@ -242,29 +264,31 @@ impl<'f, 't> OptionalBody<'f, 't> {
             let name = tree.names.text(file.names().symbol(key.symbol).name);
             let is_presence = value.text == format!("present({name})");
             let is_value = matches!(value.origin, ValueOrigin::Entry(_)) && key.components.is_empty();
-            (is_presence || is_value).then(|| (variable, name.to_owned(), is_presence))
+            (is_presence || is_value).then(|| CallInput { variable, dummy: name.to_owned(), is_presence })
         };
         let dummy = tree.names.text(name.name).to_owned();
-        let absent = |variable| input(variable).filter(|it| it.1 == dummy && it.2).map(|_| constant(0));
+        let absent = |variable| input(variable).filter(|it| it.dummy == dummy && it.is_presence).map(|_| constant(0));
         // A branch that reacts to the absence with a call or a message may end the program.
-        let handlers =
-            unit.possible_stops.iter().filter(|it| it.0 < id && it.1.any_place(&mut |it| absent(it).is_some()));
-        let reached = Condition::all(handlers.map(|it| it.1.not()).chain([unit.domain(access)])).substitute(&absent)?;
+        let may_stop = unit.possible_stops.iter().filter_map(|(at, guard)| (*at < id).then_some(guard));
+        let handlers = may_stop.filter(|guard| guard.any_place(&mut |it| absent(it).is_some()));
+        let reached = Condition::all(handlers.map(Condition::not).chain([unit.domain(access)])).substitute(&absent)?;
         if reached == Condition::False {
             return None;
         }
         let earlier = self.procedure.statements().iter().take_while(|&&it| it < id);
         let stops = earlier.filter(|&&it| matches!(tree.statements[it].kind.executed(), StatementKind::Stop { .. }));
         let survived = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
-        let mut avoided = Condition::all(survived.chain([access.guard.not()])).substitute(&absent)?;
-        // A loop whose length the procedure computes from PRESENT may be empty on purpose.
-        if !tests.is_empty() && unit.domain(access).any_place(&mut |it| unit.value(it).origin == ValueOrigin::Changed) {
-            avoided = Condition::True;
-        }
+        // A caller that omits an array often passes zero as its length.
+        let bounds = unit.chain(access.innermost).map(|it| unit.loops[it].counter.as_ref()?.bounds());
+        let is_empty =
+            bounds.map(|it| it.and_then(|(low, high)| Condition::less(high, low)).unwrap_or(Condition::True));
+        let is_skipped = if access.is_masked && !access.is_whole { Condition::True } else { access.guard.not() };
+        let avoided =
+            Condition::all(survived.chain([Condition::any(is_empty.chain([is_skipped]))])).substitute(&absent)?;
         let mut inputs = Vec::new();
         [&reached, &avoided].iter().for_each(|it| it.each_place(|variable| inputs.extend(input(variable))));
-        let line = line_of(self.procedure, name.span);
-        Some(OptionalUse { dummy, line, reached, avoided, inputs, is_tested: !tests.is_empty() })
+        let location = Location::from_span(&tree.source.texts, name.span);
+        Some(OptionalUse { dummy, location, reached, avoided, inputs, is_tested: !tests.is_empty() })
     }
 }
 

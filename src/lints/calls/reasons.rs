@@ -13,7 +13,11 @@ camfort_diagnostics::reasons! {
         PromotedKind => Note: "A compiler option such as -r8 or -i8 may make the kinds equal",
         OtherDefinition => Note: "The build may link another procedure of this name",
 
+        // C002 and C004
+        IgnoredResult => Note: "The caller makes no other use of the variable",
+
         // C004 and C005
         UndecidedCondition => Note: "This depends on a condition in the procedure, which the caller may rule out",
+        PassedTogether => Note: "This works as long as every call passes both arguments or neither",
     }
 }

@@ -2,14 +2,15 @@
 
 use camfort_diagnostics::{Example, Harm, Level, Rule};
 
+use crate::formats::FORMAT_MISMATCH;
 use crate::loops::SWAPPED_ARGUMENTS;
 
 /// The rules that this family checks.
 pub(super) const CHECKED: &[&Rule] =
     &[&SWAPPED_ARGUMENTS, &ARGUMENT_COUNT, &ARGUMENT_TYPE, &ALIASED_ARGUMENTS, &ABSENT_OPTIONAL];
 
-/// The C rules about calls, ordered by code.
-pub const RULES: &[&Rule] = CHECKED.split_at(1).1;
+/// All C rules, ordered by code.
+pub const RULES: &[&Rule] = &[&ARGUMENT_COUNT, &ARGUMENT_TYPE, &FORMAT_MISMATCH, &ALIASED_ARGUMENTS, &ABSENT_OPTIONAL];
 
 const CALL_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 
@@ -64,8 +65,8 @@ pub(super) static ALIASED_ARGUMENTS: Rule = Rule {
 the procedure reads an element of the input after writing that element of the result. Pointwise updates are accepted.
 
 **Why it matters.** The procedure reads new values where it expects old ones, as in a stencil applied in place.",
-    bad_example: example!(shift, "real :: u(9)\n  read *, u\n  call shift(u, u)"),
-    good_example: example!(shift, "real :: u(9), old(9)\n  read *, u\n  old = u\n  call shift(old, u)"),
+    bad_example: example!(shift, "real :: u(9)\n  read *, u\n  call shift(u, u)\n  print *, u"),
+    good_example: example!(shift, "real :: u(9), old(9)\n  read *, u\n  old = u\n  call shift(old, u)\n  print *, u"),
     ..CALL_RULE
 };
 
@@ -75,11 +76,15 @@ pub(super) static ABSENT_OPTIONAL: Rule = Rule {
     name: "absent-optional",
     explanation: "\
 **What it does.** Reports a call that omits an optional argument which the procedure then uses. It also reports
-`present(a) .and. a > 0`, in which both operands may be evaluated, and a short branch that tests `present(a)` but uses
-only the optional argument `b`. A missing PRESENT test alone is not reported.
+`present(a) .and. a > 0`, in which both operands may be evaluated. A short branch that tests `present(a)` but uses
+only the optional argument `b` gives a note. A missing PRESENT test alone is not reported.
 
 **Why it matters.** An absent argument is usually a null address, so the program crashes.",
-    bad_example: Example::File("subroutine show(a, b)\n  real, optional :: a, b\n  if (present(a)) print *, b\nend\n"),
-    good_example: Example::File("subroutine show(a, b)\n  real, optional :: a, b\n  if (present(b)) print *, b\nend\n"),
+    bad_example: Example::File(
+        "subroutine show(a)\n  real, optional :: a\n  if (present(a) .and. a > 0) print *, a\nend\n",
+    ),
+    good_example: Example::File(
+        "subroutine show(a)\n  real, optional :: a\n  if (.not. present(a)) return\n  if (a > 0) print *, a\nend\n",
+    ),
     ..CALL_RULE
 };

@@ -50,6 +50,8 @@ pub(crate) struct Signature {
     pub dummies: Vec<SignatureDummy>,
     pub(super) file: PathBuf,
     pub(super) is_beside_program: bool,
+    /// Whether the procedure has BIND(C), so that a call without an interface is linked to another one.
+    pub(super) is_bound: bool,
     pub(super) module: Option<String>,
     pub(super) name: String,
     pub(super) is_function: bool,
@@ -66,6 +68,7 @@ impl Signature {
             dummies: describe_dummies(procedure, types, dummies),
             file: procedure.file.view.path().to_path_buf(),
             is_beside_program: tree.has_main_program(),
+            is_bound: suffix.bind.is_some(),
             module: unit.parent.and_then(|host| tree.module_name(host)).map(text),
             name: text(name),
             is_function: unit.kind == UnitKind::Function,

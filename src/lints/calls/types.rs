@@ -4,8 +4,8 @@ use std::fmt;
 
 use camfort_project::program::calls::StatementTypes;
 use camfort_semantics::names::external::external_include;
-use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolType};
-use camfort_syntax::forms::unparenthesised;
+use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolKind, SymbolType};
+use camfort_syntax::forms::{as_reference, unparenthesised};
 use camfort_syntax::{
     Expression, ExpressionKind, Identifier, ImplicitRule, KindSelector, Reference, StatementId, StatementKind, Tree,
     TypeSpec, TypeSpecKind,
@@ -93,11 +93,28 @@ impl<'t> FileTypes<'t> {
         ArgumentType::new(symbol.type_.filter(|_| !self.is_incomplete && !symbol.is_doubtful)?, unstated)
     }
 
+    /// Returns the type of a reference to an intrinsic conversion or inquiry function with one argument.
+    fn of_intrinsic(&self, statement: StatementId, call: &Reference) -> Option<ArgumentType> {
+        let symbol = self.resolved.symbol(self.resolved.symbol_at(statement, call.parts[0].name.name)?);
+        let is_plain = matches!(symbol.kind, SymbolKind::Intrinsic) && call.arguments().count() == 1;
+        let argument = call.arguments().next().filter(|_| is_plain)?.expression()?;
+        let (base, kind) = match self.tree.names.text(symbol.name) {
+            "real" if self.of_expression(statement, argument)?.base == BaseType::Complex => return None,
+            "real" | "float" | "sngl" => (BaseType::Real, TypeKind::Default),
+            "dble" => (BaseType::Real, TypeKind::Bytes(8)),
+            "int" | "nint" | "size" | "len" => (BaseType::Integer, TypeKind::Default),
+            _ => return None,
+        };
+        Some(ArgumentType { base, kind })
+    }
+
     /// Returns the type of an expression in a statement.
     pub(super) fn of_expression(&self, statement: StatementId, value: &Expression) -> Option<ArgumentType> {
         let (tree, resolved, kind) = (self.tree, self.resolved, &unparenthesised(value).kind);
-        let mut type_ =
-            ArgumentType::new(StatementTypes { tree, resolved, statement }.type_of(value)?, TypeKind::Unknown)?;
+        let Some(declared) = StatementTypes { tree, resolved, statement }.type_of(value) else {
+            return self.of_intrinsic(statement, as_reference(value)?);
+        };
+        let mut type_ = ArgumentType::new(declared, TypeKind::Unknown)?;
         if let ExpressionKind::Reference(Reference { parts }) = kind
             && let [part] = parts.as_slice()
         {
