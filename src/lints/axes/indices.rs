@@ -163,7 +163,7 @@ impl<'t> IndexReader<'t> {
         Some(self.variable(entity, suffix))
     }
 
-    fn constant(&self, argument: &Argument) -> Option<i64> {
+    pub(super) fn constant(&self, argument: &Argument) -> Option<i64> {
         self.resolved.constant(self.tree, self.statement, argument.expression()?)
     }
 

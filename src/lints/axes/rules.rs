@@ -166,8 +166,8 @@ pub(super) static MIXED_LENGTHS: Rule = Rule {
     explanation: "\
 **What it does.** Reports an array assignment, WHERE or expression that combines the used part of one array, such as
 `t(:ncol,k)`, with the whole capacity of another, such as `p(:,k)` for `p(pcols,pver)`. The pairs of a count and a
-capacity are learnt from the sections in other procedures. The rule is silent if the count is always a copy of the
-capacity, or if the procedure tests whether they are equal.
+capacity are learnt from the sections and loops in other procedures. The rule is silent if the count is always a copy of
+the capacity, or if the procedure tests whether they are equal.
 
 **Why it matters.** The operands conform only while the arrays are full. Otherwise the statement may compute with
 undefined elements or overrun an array, and a build with bounds checking stops.",

@@ -12,8 +12,9 @@ use rustc_hash::FxHashSet;
 
 use super::file::SlipSite;
 use super::overwritten::plain_value;
+use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
-use super::stale::{MAX_DEFINITIONS, cite_others, only_printed, subscript_offset};
+use super::stale::{MAX_DEFINITIONS, cite_others, only_printed, subscript_offset, subscript_site};
 use super::unit::{CountedLoop, LoopUnit, span_of};
 use crate::context::{Mention, MentionContext};
 
@@ -41,7 +42,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
             groups.entry(origin).or_default().extend(reads.filter(|it| subscript_offset(it) == Some(0)));
         }
     }
-    groups.into_iter().filter_map(|(origin, reads)| report(unit, origin, &reads)).collect()
+    groups.into_iter().filter_map(|(origin, reads)| report(unit, &derivations[&origin], &reads)).collect()
 }
 
 /// Returns the derivations before the first branch of each loop body. A later assignment may belong to a search.
@@ -88,15 +89,24 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
     is_stale.then_some(last)
 }
 
-fn report(unit: &LoopUnit<'_, '_>, origin: FlowPosition, reads: &[&Mention<'_>]) -> Option<Finding> {
+/// Tests whether a read outside any new loop selects from an array of the finished loop, as in closing a linked list.
+fn continues_loop(unit: &LoopUnit<'_, '_>, source: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
+    let body = unit.body(source.id);
+    unit.loops_around(read.position).all(|outer| unit.body(outer.id).contains(body.start()))
+        && subscript_site(read).is_some_and(|site| unit.mentions.within(&site.key(), body).next().is_some())
+}
+
+fn report(unit: &LoopUnit<'_, '_>, origin: &Derivation<'_, '_>, reads: &[&Mention<'_>]) -> Option<Finding> {
     let (file, first) = (unit.file, reads.first()?);
     let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
     let name = file.quote(statement, span);
     let message = format!("Index '{name}' is used after the loop that computes it has ended");
     let slip = SlipSite { statement, span, label: "still has the value of the last iteration" };
-    let mut finding = file.finding(&STALE_LOOP_VARIABLE, only_printed(unit, reads), slip, message);
+    let is_continuation = reads.iter().all(|read| continues_loop(unit, origin.source, read));
+    let doubt = only_printed(unit, reads).or(is_continuation.then_some(LoopReason::ContinuesLoop));
+    let mut finding = file.finding(&STALE_LOOP_VARIABLE, doubt, slip, message);
     finding.concerns(&name);
-    file.add_evidence(&mut finding, unit.statement(origin).span, "computed here in each iteration");
+    file.add_evidence(&mut finding, unit.statement(origin.target.position).span, "computed here in each iteration");
     cite_others(unit, &mut finding, reads);
     Some(finding)
 }

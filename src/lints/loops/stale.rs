@@ -162,7 +162,7 @@ fn is_assigned_before(unit: &LoopUnit<'_, '_>, symbol: SymbolId, position: FlowP
     earlier.any(|mention| matches!(mention.access, Access::Assigned | Access::Input | Access::Argument))
 }
 
-fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>> {
+pub(super) fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>> {
     if let MentionContext::Subscript(site) = read.context { Some(site) } else { None }
 }
 

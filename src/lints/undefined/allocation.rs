@@ -61,9 +61,10 @@ pub(super) fn finding<'a>(
             && !solver.is_impossible(std::slice::from_ref(&access.guard));
         is_fault.then_some((position, cause))
     });
-    let first = faults.next()?;
+    // The first fault is reported, unless it may be a placeholder and a certain fault has another cause.
+    let first @ (_, first_cause) = faults.next()?;
     let certain = std::iter::once(first).chain(faults).find(|&(at, _)| !matches!(effects[at], StatusEffect::Passes));
-    let (position, cause) = certain.filter(|&(_, cause)| cause != first.1).unwrap_or(first);
+    let (position, cause) = certain.filter(|&(_, cause)| cause != first_cause).unwrap_or(first);
     let mut finding = report(variable, &effects, position, cause);
     match certain {
         None => finding.lower(UndefinedReason::Placeholder),

@@ -29,6 +29,9 @@ pub(super) fn finding(
     selection: ReadSelection,
 ) -> Option<Finding> {
     let mut passed = None;
+    let is_never_allocated = variable.symbol.is_allocatable
+        && variable.writes.is_empty()
+        && variable.accesses.iter().all(|it| it.kind != AccessKind::Allocate);
     for (position, &access) in variable.accesses.iter().enumerate() {
         if access.kind.may_write() && access.guard == Condition::True && !is_update(variable, position) {
             break;
@@ -37,7 +40,9 @@ pub(super) fn finding(
             let is_selected = selection == ReadSelection::All || written.subscripts == access.subscripts;
             is_update(variable, write) || is_selected && always_follows(variable, position, write)
         };
-        if !access.kind.may_read() || !variable.preceding_writes(position).all(is_harmless) {
+        // Under `if (allocated(a))`, an array that nothing allocates is not read.
+        let is_skipped = is_never_allocated && variable.unit.is_tested(&access.guard, variable.key.symbol);
+        if !access.kind.may_read() || is_skipped || !variable.preceding_writes(position).all(is_harmless) {
             continue;
         }
         if access.kind == AccessKind::Read {
@@ -104,22 +109,26 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
         && variable.writes.iter().any(|&write| variable.accesses[write].statement == read.statement)
 }
 
-/// Tests whether a procedure may write to the first component of the structure around a variable, as MPI_Bcast does to
+/// Tests whether a procedure may write to the first component of a structure around a variable, as MPI_Bcast does to
 /// fill the whole structure.
 fn is_filled_as_block(variable: &TrackedVariable<'_>) -> bool {
-    let type_ = variable.resolved.symbol(variable.key.symbol).type_;
-    let first = type_.and_then(|it| variable.resolved.derived_type(it.derived()?)?.components.first());
-    let Some(first) = first.and_then(|it| variable.tree.names.get(&it.name)) else { return false };
-    let start = ArrayKey { symbol: variable.key.symbol, components: vec![first] };
+    let (resolved, names, key) = (variable.resolved, &variable.tree.names, &variable.key);
+    let starts_block = |passed: &ArrayKey| {
+        let shared = passed.components.iter().zip(&key.components).take_while(|(one, other)| one == other).count();
+        let component_type = |outer, &name| resolved.component(outer, names.text(name))?.type_?.derived();
+        let root = resolved.symbol(key.symbol).type_?.derived()?;
+        let block = resolved.derived_type(key.components[..shared].iter().try_fold(root, component_type)?)?;
+        Some(block.components.first()?.name == names.text(*passed.components.get(shared)?))
+    };
     let mut passed = variable.unit.accesses.iter().filter(|it| it.is_by_callee && it.kind == AccessKind::MayWrite);
-    start != variable.key && passed.any(|it| it.variable == start)
+    passed.any(|it| it.variable.symbol == key.symbol && starts_block(&it.variable) == Some(true))
 }
 
 /// Returns the strongest reason to lower the finding on a read.
 fn doubt(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
     let is_unknown = variable.symbol.declared.is_none() && variable.writes.is_empty();
     let may_lack_host = || variable.tree.unit_of[read.statement].is_some_and(|unit| tracker.may_lack_host(unit));
-    if is_unknown && (variable.tree.source.is_preprocessed || !variable.has_host && may_lack_host()) {
+    if is_unknown && (tracker.may_lack_constants() || !variable.has_host && may_lack_host()) {
         Some(UndefinedReason::MayBeForeign)
     } else if read.kind != AccessKind::Read {
         Some(UndefinedReason::OnlyPassed)

@@ -13,8 +13,8 @@ camfort_diagnostics::reasons! {
             or COMMON statement may be missing",
         FilledAsBlock => Note: "A procedure receives the first component, and may fill the whole structure",
         OnlyPassed => Note: "The called procedure is not known to read the value",
-        MayBeForeign => Note: "The name is neither declared nor assigned, so it may be a macro or a variable of a \
-            host procedure in another file",
+        MayBeForeign => Note: "The name is neither declared nor assigned, so it may be a macro, or belong to a \
+            missing header or to a host procedure in another file",
         SelfCopy => Note: "The variable is only copied to itself, which changes no value",
         CopyOverwritten => Note: "The value is only copied, and a called procedure may overwrite the copy",
         PreviousIteration => Note: "The value is only saved as that of the previous iteration, which the first \

@@ -73,6 +73,7 @@ fn own_effect<'a>(
     depth: usize,
 ) -> StatusEffect<'a> {
     let calls = |reference: &Reference, name| variable.is_intrinsic(access.statement, reference, name);
+    let derived_type = |value: &Reference| variable.resolved.type_of(variable.tree, access.statement, value)?.derived();
     match (access.kind, variable.tree.statements[access.statement].kind.executed()) {
         (AccessKind::Allocate, _) => StatusEffect::Allocates(access),
         (AccessKind::Deallocate, _) => StatusEffect::Releases("DEALLOCATE"),
@@ -103,10 +104,13 @@ fn own_effect<'a>(
         (AccessKind::Write, StatementKind::Assignment { .. }) if variable.symbol.is_allocatable => {
             StatusEffect::Assigns
         }
-        // A defined assignment may associate a pointer to a structure.
-        (AccessKind::Write, StatementKind::Assignment { .. }) if has_intrinsic_type(&variable.symbol) => {
+        // If either side is a structure, a defined assignment may associate the pointer.
+        (AccessKind::Write, StatementKind::Assignment { value, .. })
+            if has_intrinsic_type(&variable.symbol) && as_reference(value).and_then(derived_type).is_none() =>
+        {
             StatusEffect::Uses
         }
+        (AccessKind::Write, StatementKind::InputOutput(_)) => StatusEffect::Uses,
         _ => StatusEffect::Unknown,
     }
 }
@@ -145,15 +149,17 @@ fn callee_effect<'a>(
 ) -> Option<StatusEffect<'a>> {
     let (callee, symbol) = receiver(tracker.file, access).filter(|_| !limits::exceeds!(depth, MAX_CALL_DEPTH))?;
     let components = variable.key.components[access.variable.components.len()..].to_vec();
-    let entry = (ArrayKey { symbol, components }, depth);
-    if let Some(&known) = tracker.summaries.borrow().get(&entry) {
+    let key = ArrayKey { symbol, components };
+    if let Some(&known) = tracker.summaries.borrow().get(&(key.clone(), depth)) {
         return Some(known);
     }
     let dummy =
-        tracker.track(callee, &entry.0).filter(|it| it.symbol.intent != Some(Intent::Out) && !it.symbol.is_value)?;
+        tracker.track(callee, &key).filter(|it| it.symbol.intent != Some(Intent::Out) && !it.symbol.is_value)?;
     let all = dummy.accesses.iter().zip(effects(tracker, &dummy, depth + 1));
     let mut changes = Vec::from_iter(all.filter(|(_, effect)| effect.is_change()));
-    changes.dedup_by(|next, first| matches!((first.1, next.1), (StatusEffect::Allocates(_), StatusEffect::Assigns)));
+    // An assignment leaves an allocated variable allocated.
+    changes
+        .dedup_by(|(_, next), (_, first)| matches!((first, next), (StatusEffect::Allocates(_), StatusEffect::Assigns)));
     let is_certain =
         |it: &DataAccess| it.guard == Condition::True && it.innermost.is_none() && !is_protected(&dummy, it);
     let effect = match changes[..] {
@@ -161,6 +167,6 @@ fn callee_effect<'a>(
         [(only, effect)] if is_certain(only) => effect,
         _ => StatusEffect::Unknown,
     };
-    tracker.summaries.borrow_mut().insert(entry, effect);
+    tracker.summaries.borrow_mut().insert((key, depth), effect);
     Some(effect)
 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::names_in_text;
+use camfort_semantics::names::external::external_include;
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
@@ -65,6 +66,14 @@ impl<'a, 't> Tracker<'a, 't> {
     /// Tests whether the file has neither inactive preprocessor branches nor missing include files.
     pub(super) fn sees_all_text(&self) -> bool {
         self.view.tree().source.inactive.is_empty() && self.view.tree().source.missing_includes.is_empty()
+    }
+
+    /// Tests whether an undeclared name may be a macro, or a constant of a missing header. Unlike the names of MPI, the
+    /// older names of other libraries, such as MAXVDIMS of NetCDF, have no common prefix.
+    pub(super) fn may_lack_constants(&self) -> bool {
+        let source = &self.view.tree().source;
+        let mut libraries = source.missing_includes.iter().filter_map(|(_, file)| external_include(file));
+        source.is_preprocessed || libraries.any(|library| library.module() != "mpi")
     }
 
     /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.

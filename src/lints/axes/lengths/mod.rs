@@ -19,7 +19,7 @@ use super::file::AxisFile;
 use super::model::written;
 use super::reasons::AxisReason;
 use super::rules::{MIXED_AXIS_RANGE, MIXED_LENGTHS};
-use super::sites::FileSites;
+use super::sites::{FileSites, IndexOrigin, TupleRole};
 use operands::OperandLength;
 use pairs::{LengthFact, LengthUse};
 
@@ -34,8 +34,26 @@ pub(super) fn facts(sites: &FileSites) -> Vec<LengthFact> {
         let variables = comparable(operands).map(|pair| pair.map(|it| it.variable)).filter(|[one, other]| one < other);
         facts.extend(variables.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
     }
+    facts.extend(loop_prefixes(sites));
     facts.sort_unstable();
     facts.dedup();
+    facts
+}
+
+/// Returns the facts from loops that run from 1 to a count over a dimension whose size is a named constant.
+fn loop_prefixes(sites: &FileSites) -> FxHashSet<LengthFact> {
+    let (mut capacities, mut facts) = (FxHashMap::default(), FxHashSet::default());
+    for tuple in &sites.tuples {
+        for (dimension, index) in tuple.indices.iter().enumerate() {
+            let (IndexOrigin::Range(range) | IndexOrigin::Counter(range, _)) = index.origin else { continue };
+            let Some(length) = sites.ranges[range].length else { continue };
+            if tuple.role == TupleRole::Declaration {
+                capacities.extend(sites.variables[length].constant.map(|_| ((tuple.array, dimension), length)));
+            } else if let Some(&capacity) = capacities.get(&(tuple.array, dimension)) {
+                facts.insert((LengthUse::Prefix, tuple.unit.index(), [length, capacity]));
+            }
+        }
+    }
     facts
 }
 
@@ -50,14 +68,14 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     let (model, mut tests) = (file.model, FxHashMap::default());
     let size = |operand: &OperandLength| model.lengths.sizes[file.variables[operand.variable]?];
     let mut check = |unit: UnitId, [wrong, right]: [&OperandLength; 2]| {
-        let sizes = [size(wrong)?, size(right)?];
+        let sizes @ [capacity, count] = [size(wrong)?, size(right)?];
         // The A rules compare constant lengths, and an array of one element is always full.
-        let constants = sizes.map(|size| model.variables[size].constant);
-        if sizes[0] == sizes[1] || constants[0] == Some(1) || constants[1].is_some() {
+        let constant = |size: usize| model.variables[size].constant;
+        if capacity == count || constant(capacity) == Some(1) || constant(count).is_some() {
             return None;
         }
         let [found, expected] = sizes.map(|size| written(&model.variables[size].key));
-        let (rule, remark, doubt) = if let Some(usage) = model.lengths.usage(sizes[1], sizes[0]) {
+        let (rule, remark, doubt) = if let Some(usage) = model.lengths.usage(count, capacity) {
             let others = counted(usage.consistent.len(), "other procedure");
             let remark = format!("Arrays of this size are used only up to this count in {others}");
             (&MIXED_LENGTHS, remark, (!usage.is_deliberate).then_some(AxisReason::SizesMayBeEqual))

@@ -15,6 +15,9 @@ use crate::axes::indices::IndexReader;
 
 /// The maximum number of operands of one operation that are compared with each other.
 const MAX_OPERANDS: usize = 24;
+/// The intrinsic functions that reduce conforming arrays, either wholly or along one dimension.
+const REDUCTIONS: &[&str] =
+    &["all", "any", "count", "dot_product", "maxloc", "maxval", "minloc", "minval", "product", "sum"];
 
 /// The length of an operand in one dimension: a variable plus an offset.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -130,14 +133,27 @@ impl IndexReader<'_> {
         {
             return shapes.into_iter().fold(Vec::new(), conform);
         }
-        if matches!(intrinsic, Some("dot_product" | "sum" | "product" | "minval" | "maxval" | "minloc" | "maxloc")) {
-            self.add_conforming(shapes.into_iter().fold(Vec::new(), conform));
+        if let Some(name) = intrinsic.filter(|name| REDUCTIONS.contains(name) || *name == "spread") {
+            let mut shape = shapes.into_iter().fold(Vec::new(), conform);
+            match self.dimension_argument(call) {
+                Some(at) if name == "spread" && !shape.is_empty() && at <= shape.len() => shape.insert(at, Vec::new()),
+                Some(at) if at < shape.len() => self.add_conforming(vec![shape.remove(at)]),
+                _ => self.add_conforming(std::mem::take(&mut shape)),
+            }
+            return shape;
         } else if self.tree.names.text(name) == "move_alloc" {
             shapes.iter().for_each(|shape| self.resize(shape, &[]));
         } else {
             shapes.into_iter().for_each(|shape| self.add_conforming(shape));
         }
         Vec::new()
+    }
+
+    /// Returns the constant argument DIM of a reduction or SPREAD, counted from 0.
+    fn dimension_argument(&self, call: &Reference) -> Option<usize> {
+        let mut arguments = call.arguments().skip(1);
+        let argument = arguments.find(|it| it.keyword.is_none_or(|key| self.tree.names.text(key.name) == "dim"))?;
+        usize::try_from(self.constant(argument)?).ok()?.checked_sub(1)
     }
 
     fn reference_shape(&mut self, reference: &Reference) -> OperandShape {

@@ -15,11 +15,11 @@ const MIN_CONSISTENT: usize = 2;
 const CONSISTENT_PER_DOUBT: usize = 6;
 
 /// The ways in which a procedure uses the two variables of a [`LengthFact`].
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub(in crate::axes) enum LengthUse {
     /// A loop, or a section that meets another array, ends at the first variable. The second variable is the same.
     Range,
-    /// A section runs from 1 to the first variable, and the second is the extent of its dimension.
+    /// A section or loop runs from 1 to the first variable, and the second is the size of its dimension.
     Prefix,
     /// The variables are the lengths of two operands that must conform.
     Conforming,
@@ -84,7 +84,8 @@ impl ProgramLengths {
         // A size that ends many ranges itself is not a mere capacity: the count is probably another name for it.
         lengths.pairs.retain(|[_, capacity], it| it.consistent.len() > ranges.get(capacity).map_or(0, FxHashSet::len));
         for (procedure, count, capacity) in mixtures {
-            for key in lengths.keys(count, capacity).unwrap_or_default().0 {
+            let (keys, _) = lengths.keys(count, capacity).unwrap_or_default();
+            for key in keys {
                 let usage = lengths.pairs.entry(key).or_default();
                 usage.consistent.remove(&procedure);
                 usage.mixing.insert(procedure);
