@@ -83,7 +83,7 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
 /// Returns the uses of optional arguments that only a call can show to be wrong.
 pub(super) fn unguarded_uses(procedure: ProcedureContext<'_, '_>) -> Vec<OptionalUse> {
     let body = OptionalBody::new(procedure);
-    let plain = body.uses.iter().filter(|&&(id, name)| body.wrong_guard(id, name) != Some(name.name));
+    let plain = body.uses.iter().filter(|&&(id, name)| !body.has_mistaken_guard(id, name));
     // In MERGE or a conditional expression, a test in the same statement selects the value.
     let untested =
         plain.filter(|&&(id, name)| body.is_in_action(id, name) || body.tests.iter().all(|&(at, _)| at != id));
@@ -106,7 +106,7 @@ pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> 
         finding.blame(locate(name.span), "may be absent");
         finding.help(format!("test 'present({dummy})' in an IF statement of its own"));
         finding.concerns(&dummy);
-        if tested != dummy {
+        if !body.has_mistaken_guard(id, name) {
             finding.lower(CallReason::PassedTogether);
         }
         Some(finding)
@@ -241,6 +241,12 @@ impl<'f, 't> OptionalBody<'f, 't> {
         let (condition, header, last) = self.branches(id, name).next()?;
         let others = self.references.iter().filter(|(at, used)| (header..=last).contains(at) && *used != name.name);
         self.tested(as_reference(condition)?).filter(|_| last <= header + MAX_BRANCH && others.count() == 1)
+    }
+
+    /// Tests whether the wrong guard of a use is evidently a slip: it is in the same expression, or repeats a test.
+    fn has_mistaken_guard(&self, id: StatementId, name: Identifier) -> bool {
+        let is_repeated = |tested| self.tests.iter().filter(|&&(_, other)| other == tested).count() > 1;
+        self.wrong_guard(id, name).is_some_and(|tested| tested == name.name || is_repeated(tested))
     }
 
     /// Returns the conditions of a use, unless the argument is or may be known to be present there.

@@ -76,8 +76,8 @@ pub(super) static ABSENT_OPTIONAL: Rule = Rule {
     name: "absent-optional",
     explanation: "\
 **What it does.** Reports a call that omits an optional argument which the procedure then uses. It also reports
-`present(a) .and. a > 0`, in which both operands may be evaluated. A short branch that tests `present(a)` but uses
-only the optional argument `b` gives a note. A missing PRESENT test alone is not reported.
+`present(a) .and. a > 0`, in which both operands may be evaluated, and a short branch that repeats `present(a)` but uses
+only the optional argument `b`. A missing PRESENT test alone is not reported.
 
 **Why it matters.** An absent argument is usually a null address, so the program crashes.",
     bad_example: Example::File(
