@@ -106,7 +106,7 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
     let result_fits =
         dummy.is_assigned && has_room && !matches!(expected.base, BaseType::Character | BaseType::Complex);
     let is_passed_on = dummy.usage == DummyUsage::PassedOn;
-    let is_buffer = is_array && is_storage || dummy.is_array && is_passed_on;
+    let is_buffer = is_array && (is_storage || expected.base == BaseType::Character) || dummy.is_array && is_passed_on;
     let is_real_part =
         given.base == BaseType::Complex && !differ(ArgumentType { base: BaseType::Real, ..given }, expected);
     let reason = if dummy.usage == DummyUsage::Unused {

@@ -138,6 +138,15 @@ impl Transfers {
                 }
             }
         }
+        // If the versions of a wrapper order their arguments differently, a call does not show which one is the buffer.
+        for (_, version) in program {
+            let Some(transfers) = all.procedures.get_mut(&key(&version.name)) else { continue };
+            for (position, &(keyword, _)) in version.dummies.iter().enumerate() {
+                transfers.retain(
+                    |it| !matches!(it.buffer, Operand::Argument(at, name) if name == keyword && at != position),
+                );
+            }
+        }
         let creators = ["mpi_type_commit", "mpi_type_match_size", "mpi_type_create_f90_real"].map(key);
         for (_, procedure) in program {
             let mut add = |variable, value| _ = all.values.entry(variable).or_default().insert(value);
