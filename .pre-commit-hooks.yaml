@@ -1,10 +1,12 @@
 # Hooks for https://pre-commit.com. They analyse the whole tree, because a change in one file can cause a finding in
 # another, and report only the findings that the commit introduces. They always run, because an included file can have
-# any name.
+# any name. They refuse warnings too, because pre-commit hides the output of a hook that passes. With `args: []`, they
+# refuse only errors.
 - id: camfort-rs
   name: camfort-rs lint
   description: Find new bugs in Fortran code (builds the program; needs Rust and libz3)
   entry: camfort-rs lint --staged
+  args: [--error-on-warning]
   language: rust
   pass_filenames: false
   always_run: true
@@ -12,6 +14,7 @@
   name: camfort-rs lint
   description: Find new bugs in Fortran code with the camfort-rs that is installed
   entry: camfort-rs lint --staged
+  args: [--error-on-warning]
   language: system
   pass_filenames: false
   always_run: true
