@@ -30,7 +30,7 @@ use super::terminal::Terminal;
 /// The examples at the end of `camfort-rs inputs --help`.
 pub(super) const INPUTS_EXAMPLES: &str = "\
 Examples:
-  camfort-rs inputs --check run.nml                     validate a namelist file against this project
+  camfort-rs inputs --check run.nml                     validate a namelist file
   camfort-rs inputs --namelists                         list the namelist groups and their variables
   camfort-rs inputs src/main.f90                        show the input that the program expects
   camfort-rs inputs --check '*=in.txt' --check 10=grades.txt src/
@@ -40,6 +40,9 @@ Examples:
   camfort-rs inputs --plan plan.json --check run.nml    validate without the sources
 
 Exit status: 0 no error found, 1 an error in the data, 2 a file could not be checked or the run itself failed.";
+
+/// The maximum number of unset namelist variables that the summary names for one file.
+const MAX_UNSET_NAMES: usize = 6;
 
 /// Arguments of `inputs`.
 #[derive(Args, Debug)]
@@ -194,7 +197,7 @@ fn reference(catalogue: &Catalogue, format: ReferenceFormat) -> String {
 /// A record of which parts of the data files were checked, so that a lack of findings is not mistaken for success.
 #[derive(Debug, Default)]
 struct DataCoverage {
-    /// One line of the summary for each namelist file, and for each other data file that was checked only in part.
+    /// The lines of the summary for each namelist file, and for each other data file that was checked only in part.
     lines: String,
     has_gaps: bool,
     /// The procedures without source that seem to report a failed test of a value.
@@ -231,6 +234,11 @@ impl DataCoverage {
             let rest =
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
+            if !groups.unset.is_empty() {
+                let (named, others) = groups.unset.split_at(groups.unset.len().min(MAX_UNSET_NAMES));
+                let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+                self.lines += &format!("{path}: not set, and no default is known: {}{more}\n", named.join(", "));
+            }
         }
         match (&result.namelists, result.unchecked_from) {
             _ if result.is_checked() && result.namelists.is_some() => None,

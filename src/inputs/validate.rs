@@ -177,8 +177,8 @@ fn reads_of(steps: &[Step]) -> Vec<&ReadStep> {
     reads
 }
 
-fn is_group_read(read: &ReadStep) -> bool {
-    matches!(read.form, PlannedForm::Namelist(..))
+fn group_name(read: &ReadStep) -> Option<&str> {
+    if let PlannedForm::Namelist(name, _) = &read.form { Some(name) } else { None }
 }
 
 /// Matches a data file to an input file of each reading plan. `reads` holds the READs of each plan.
@@ -238,8 +238,8 @@ fn execute<'p>(
             let own_reads = || reads.iter().copied().filter(|read| read.file == file.file);
             outcomes[index].push(PlanOutcome {
                 plan,
-                group_reads: own_reads().filter(|read| is_group_read(read)).collect(),
-                has_other_reads: !own_reads().all(is_group_read),
+                group_reads: own_reads().filter(|read| group_name(read).is_some()).collect(),
+                has_other_reads: own_reads().any(|read| group_name(read).is_none()),
                 faults: own.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
                 unchecked_from: checked.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
                 failure: checked.unreadable.iter().find(|(path, _)| *path == file.path).map(|(_, why)| why.clone()),
@@ -285,12 +285,38 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
                 continue;
             }
             if result.namelists.is_none() || adds_to(known, knows_types, file, outcome, fault, finding) {
-                result.findings.push(finding.clone());
+                result.findings.push(group_not_found(file, outcome, fault, finding).unwrap_or_else(|| finding.clone()));
             }
         }
     }
     result.findings.sort_by_key(|finding| finding.location.start);
     result
+}
+
+/// Rewords the finding for a READ that does not find its namelist group, to say whether the group is missing or has
+/// been passed. Returns `None` for any other fault.
+fn group_not_found(
+    file: &InputFile,
+    outcome: &PlanOutcome<'_>,
+    fault: &DataFault,
+    finding: &Finding,
+) -> Option<Finding> {
+    let FactKind::EndsEarly(_, first_line) = fault.kind else { return None };
+    let name = group_name(outcome.group_reads.iter().find(|read| read.at == fault.read)?)?;
+    let (bytes, mut finding) = (file.bytes.as_ref()?, finding.clone());
+    let Some(group) = file.outline.groups.iter().rfind(|group| group.name.text == name) else {
+        finding.message = format!("The namelist group '{name}' is missing from the file");
+        return Some(finding);
+    };
+    let line = bytes[..group.range.start].split(|&byte| byte == b'\n').count();
+    finding.message = format!(
+        "The namelist group '{name}' is at line {line}, but the program looks for it from line {first_line} on"
+    );
+    let order: Vec<&str> = outcome.group_reads.iter().copied().filter_map(group_name).collect();
+    if order.len() > 1 {
+        finding.help(format!("put the groups on separate lines, in the order of the READs: &{}", order.join(", &")));
+    }
+    (line < first_line as usize).then_some(finding)
 }
 
 /// Returns whether the namelist check has already reported a failure that a reading plan finds in a group. If the two
@@ -340,7 +366,7 @@ fn adds_to(
         _ if !is_in_group => true,
         FactKind::Overflows(.., false) => false,
         // An unclosed group or string makes the runtime read past the groups that follow.
-        FactKind::EndsEarly(_) => {
+        FactKind::EndsEarly(..) => {
             let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
             is_certain
                 && known.iter().all(|other| other.rule != &rules::DATA_ENDS_EARLY)

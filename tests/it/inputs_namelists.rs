@@ -268,3 +268,58 @@ fn a_string_over_several_lines_may_look_like_an_assignment() {
     let source = reader("s", "character(20) :: a\nnamelist /g/ a");
     assert!(!findings(&[("s.f90", &source)], "&g a = 'one\n x=1' /\n").contains("error"));
 }
+
+/// Returns everything that `inputs` prints for a program, with `data` in the file `run.nml`.
+fn printed(source: &str, data: &str, option: &str) -> String {
+    let ran = Folder::with(&[("s.f90", source), ("run.nml", data)]).run(&["inputs", option]);
+    ran.output + &ran.notes
+}
+
+#[test]
+fn the_strongest_condition_is_shown_with_the_first_stop() {
+    let source = "namelist /g/ k, n\nread (*, g)\nif (k == 0 .and. n > 2) stop 1\nif (n > 2) stop 2\n\
+                  if (k == 1 .and. n < 0) stop 3\nend\n";
+    let table = printed(source, "", "--namelists");
+    let conditions: Vec<_> = table.lines().filter_map(|line| line.trim().strip_prefix("requires ")).collect();
+    assert_eq!(conditions, ["k /= 1 .or. n >= 0", "n <= 2", "k /= 1 .or. n >= 0"]);
+    let text = printed(source, "&g k = 0, n = 3 /\n", "--check=run.nml");
+    for part in ["'3' violates the condition 'n <= 2'", "s.f90:3 with code 1;", "s.f90:4\n"] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
+fn a_switch_is_not_quoted_if_another_path_reaches_the_stop_without_it() {
+    let source = "namelist /g/ k, n, m\nread (*, g)\nif (k == 0) call test(n)\ndo i = 1, m\ncall test(n)\nend do\nend\n\
+                  subroutine test(n)\nif (n > 2) stop 1\nend\n";
+    let text = printed(source, "&g k = 0, n = 3 /\n", "--check=run.nml");
+    assert!(text.contains("'3' violates the condition 'n <= 2'"), "{text}");
+}
+
+#[test]
+fn a_missing_group_is_distinguished_from_a_misplaced_one() {
+    let source = "namelist /g/ k /h/ n\nread (*, g)\nread (*, h)\nend\n";
+    for (data, part) in [
+        ("&g /\n! &h /\n", "'h' is missing from the file"),
+        ("&H /\n&g /\n", "'h' is at line 1, but the program looks for it from line 3 on"),
+        ("&g / &h /\n", "on separate lines, in the order of the READs: &g, &h"),
+    ] {
+        let text = printed(source, data, "--check=run.nml");
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
+fn unset_variables_without_a_default_are_named() {
+    let source = "logical on\nnamelist /g/ on, a, b, c, d, e, f, preset, n\npreset = 1\nread (*, g)\n\
+                  if (n < 1) stop 1\ncall run(n)\nend\n";
+    for (data, expected) in [
+        ("&g a = 1 /\n", Some("n, b, c, d, e, f and 1 more")),
+        ("&g a=1 b=1 c=1 d=1 e=1 n=1 /\n", Some("f, on")),
+        ("&g a=1 b=1 c=1 d=1 e=1 n=1 f=1 on=T /\n", None),
+    ] {
+        let text = printed(source, data, "--check=run.nml");
+        let names = text.lines().find_map(|line| line.strip_prefix("run.nml: not set, and no default is known: "));
+        assert_eq!(names, expected, "{text}");
+    }
+}

@@ -90,8 +90,9 @@ pub enum FactKind {
     NotAValue(String, Option<DataType>),
     /// I002: a condition on a variable does not hold.
     Breaks(String),
-    /// I003: the data ends before a variable or namelist group that the program reads.
-    EndsEarly(String),
+    /// I003: the data ends before a variable or namelist group that the program reads. Holds a description of that
+    /// item, and the line at which the READ starts.
+    EndsEarly(String, u32),
     /// I004: data remains unread.
     LeftOver,
     /// I005: a name is not in the namelist group. Holds the group's name and the most similar valid name.
@@ -111,7 +112,7 @@ impl FactKind {
             | FactKind::UnknownName(name, _)
             | FactKind::Subscript(name, _)
             | FactKind::Overflows(name, ..) => Some(name),
-            FactKind::Breaks(_) | FactKind::EndsEarly(_) | FactKind::LeftOver => None,
+            FactKind::Breaks(_) | FactKind::EndsEarly(..) | FactKind::LeftOver => None,
         }
     }
 

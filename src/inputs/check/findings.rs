@@ -28,7 +28,9 @@ pub(crate) fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, Str
         FactKind::Breaks(condition) => {
             (&rules::BREAKS_CONDITION, format!("{} violates the condition '{condition}'", quoted(found)))
         }
-        FactKind::EndsEarly(wanted) => (&rules::DATA_ENDS_EARLY, format!("The file ends before {wanted} can be read")),
+        FactKind::EndsEarly(wanted, _) => {
+            (&rules::DATA_ENDS_EARLY, format!("The file ends before {wanted} can be read"))
+        }
         FactKind::LeftOver => (&rules::DATA_LEFT_OVER, "The program ends without reading this data".to_owned()),
         FactKind::UnknownName(group, _) => {
             (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{found}' is not a variable of the namelist group '{group}'"))
@@ -109,6 +111,14 @@ fn fails(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {
         let reason = if failure.message.is_empty() { String::new() } else { format!(": {}", failure.message) };
         return format!("The READ at {} fails{reason}", place(plan, read));
     }
-    let message = if failure.message.is_empty() { String::new() } else { format!(" (\"{}\")", failure.message) };
-    format!("The program stops at {}{message}; the value is read at {}", place(plan, failure.at), place(plan, read))
+    format!("{}; the value is read at {}", stop_text(&place(plan, failure.at), &failure.message), place(plan, read))
+}
+
+/// Says where the program stops, and with which message or numeric stop code.
+pub(crate) fn stop_text(place: &str, message: &str) -> String {
+    match message.parse::<i64>() {
+        Ok(code) => format!("The program stops at {place} with code {code}"),
+        Err(_) if message.is_empty() => format!("The program stops at {place}"),
+        Err(_) => format!("The program stops at {place} (\"{message}\")"),
+    }
 }

@@ -10,6 +10,6 @@ mod read;
 pub use checker::{CheckedData, check};
 pub(super) use facts::{Catches, nearest_name};
 pub use facts::{DataFault, DataPath, FactKind};
-pub(super) use findings::fault_message;
 pub use findings::findings;
+pub(super) use findings::{fault_message, stop_text};
 pub use named::{data_path, files, split};

@@ -31,6 +31,7 @@ impl<'p> Checker<'p, '_> {
             return Go::Abort;
         }
         (file.is_used, file.was_read, file.is_after_record) = (true, true, false);
+        let first_line = file.cursor.place().line;
         let ended = match &read.form {
             PlannedForm::Namelist(group, variables) => self.namelist(read, group, variables),
             PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.items(read),
@@ -45,7 +46,7 @@ impl<'p> Checker<'p, '_> {
                 self.needs(read);
                 self.steps(&read.then)
             }
-            Ended::End => self.at_end(read),
+            Ended::End => self.at_end(read, first_line),
             Ended::Failed => match &read.error {
                 Some(Caught::Steps(steps) | Caught::Perhaps(steps)) => self.steps(steps),
                 Some(Caught::Fails(_)) | None => Go::Abort,
@@ -54,7 +55,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    fn at_end(&mut self, read: &'p ReadStep) -> Go {
+    fn at_end(&mut self, read: &'p ReadStep, first_line: u32) -> Go {
         let wanted = self.wanted(read);
         let Some((data, file)) = &mut self.files[read.file] else { return Go::Abort };
         let (data, place) = (*data, file.cursor.place());
@@ -63,7 +64,7 @@ impl<'p> Checker<'p, '_> {
             return self.steps(steps);
         }
         file.is_lost = true;
-        let fault = DataFault::new(read.at, data, place, String::new(), FactKind::EndsEarly(wanted));
+        let fault = DataFault::new(read.at, data, place, String::new(), FactKind::EndsEarly(wanted, first_line));
         self.add(fault.handled_by(read.end.as_ref()));
         Go::Abort
     }

@@ -15,6 +15,7 @@ use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
 use crate::data::{DataPosition, GivenGroup};
+use crate::expression::DataType;
 use crate::reasons::InputReason;
 use crate::startup::{ConditionCoverage, ReadContext};
 
@@ -48,6 +49,8 @@ pub struct NamelistCoverage {
     pub unread: Vec<String>,
     /// The groups that are read although their NAMELIST statement was not found.
     pub undeclared: Vec<String>,
+    /// The variables of the file's groups that are not set and have no known default.
+    pub unset: Vec<String>,
 }
 
 impl NamelistCoverage {
@@ -103,8 +106,31 @@ pub(crate) fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -
     let conditions = catalogue.conditions.check(&check.given, path, text);
     check.findings.extend(conditions.findings);
     (check.failing_places, check.coverage.conditions) = (conditions.places, conditions.coverage);
+    check.coverage.unset = unset_variables(catalogue, &outline);
     check.findings.sort_by_key(|finding| finding.location.start);
     check
+}
+
+/// Returns the variables of intrinsic type that a file does not set, and that lack a known default in every declaration
+/// of their group. Integers come first and reals next, because switches and file names are more often optional.
+fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<String> {
+    let assignments = outline.groups.iter().flat_map(|group| &group.assignments);
+    let mut seen: FxHashSet<&str> = assignments.map(|assignment| assignment.names[0].text.as_str()).collect();
+    let mut unset = Vec::new();
+    for candidates in outline.groups.iter().map(|group| catalogue.named(&group.name.text)) {
+        let Some(group) = candidates.first() else { continue };
+        for member in group.members.iter().filter(|it| it.data_type.is_some() && seen.insert(&it.name)) {
+            if candidates.iter().all(|it| it.member(&[&member.name]).is_some_and(|it| it.default.is_none())) {
+                unset.push(member);
+            }
+        }
+    }
+    unset.sort_by_key(|member| match member.data_type {
+        Some(DataType::Integer(_)) => 0,
+        Some(DataType::Real(_)) => 1,
+        _ => 2,
+    });
+    unset.into_iter().map(|member| member.spelling.clone()).collect()
 }
 
 /// Checks the names and values in the groups of a file.

@@ -14,7 +14,8 @@ pub(crate) struct StartupConditions {
 
 impl StartupConditions {
     /// Returns the Fortran text of each condition that mentions a variable of a group. Both names must be in lower
-    /// case, and the variable's name includes its components, as in `grid%nx`.
+    /// case, and the variable's name includes its components, as in `grid%nx`. A condition is omitted if a stronger
+    /// one is listed.
     pub(crate) fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
@@ -23,7 +24,8 @@ impl StartupConditions {
                 input.name == variable && program.reads[input.read as usize].group == group
             };
             for condition in program.conditions.iter().filter(|it| it.is_listed() && it.inputs.iter().any(is_meant)) {
-                texts.extend(condition.text.clone().filter(|text| !texts.contains(text)));
+                let is_implied = || program.conditions.iter().any(|other| other.supersedes(condition));
+                texts.extend(condition.text.clone().filter(|text| !texts.contains(text) && !is_implied()));
             }
         }
         texts
@@ -116,6 +118,19 @@ pub(super) struct StartupCondition {
 }
 
 impl StartupCondition {
+    /// Returns the tests that `text` states. The other tests on the path to a subscript only say that its statement is
+    /// executed.
+    pub(super) fn stated_tests(&self) -> &[SymbolicValue] {
+        if self.consequence == Consequence::Stop { &self.tests } else { &self.tests[..1] }
+    }
+
+    /// Returns whether this condition can be shown in place of `other`, because its text omits some alternatives of
+    /// the other's text and adds none.
+    pub(super) fn supersedes(&self, other: &Self) -> bool {
+        let includes = |all: &Self, part: &Self| part.stated_tests().iter().all(|it| all.stated_tests().contains(it));
+        self.is_listed() && self.text.is_some() && includes(other, self) && !includes(self, other)
+    }
+
     /// Returns whether the condition is listed and counted in the output. Some conditions are omitted because a program
     /// has hundreds of conditions on its own allocations, and nearly all of them hold for any sensible value.
     pub(super) fn is_listed(&self) -> bool {

@@ -125,9 +125,7 @@ fn outline(
 
 /// Fills in the `text` and `inputs` fields of a condition.
 fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
-    // The other tests on the path to a subscript only say that its statement is executed.
-    let stated = if condition.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
-    let outermost_first: Vec<SymbolicValue> = condition.tests[..stated].iter().rev().copied().collect();
+    let outermost_first: Vec<SymbolicValue> = condition.stated_tests().iter().rev().copied().collect();
     let (text, names) = violated_condition(trace, &outermost_first);
     let mut inputs = trace.builder.graph.inputs(&outermost_first);
     let is_named = |input: &u32| names.contains(&trace.inputs[*input as usize].name);

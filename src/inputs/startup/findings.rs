@@ -9,6 +9,7 @@ use rustc_hash::FxHashSet;
 
 use super::check::{FileEvaluation, ViolatedCondition};
 use super::conditions::{Consequence, ProgramConditions, StartupCondition, StartupConditions};
+use crate::check::stop_text;
 use crate::data::{DataPosition, GivenGroup, quoted};
 use crate::rules;
 
@@ -41,7 +42,7 @@ struct ProgramVerdict<'a> {
     violations: Vec<ViolatedCondition<'a>>,
     /// The conditions that concern the file, each with whether it could be evaluated with the file's values.
     conditions: Vec<(&'a StartupCondition, bool)>,
-    missing_handlers: &'a BTreeSet<String>,
+    program: &'a ProgramConditions,
 }
 
 impl StartupConditions {
@@ -71,7 +72,7 @@ impl StartupConditions {
                     |rival: &&ProgramVerdict<'_>| rival.violations.iter().any(|it| culprit(it) == culprit(violation));
                 let group = &violation.group.name;
                 if is_meant(group) && rivals(group).iter().all(agrees) && reported.insert(culprit(violation)) {
-                    findings.push(finding(violation, path, text));
+                    findings.push(finding(violation, strongest(violation, verdict), path, text));
                 }
             }
         }
@@ -91,7 +92,7 @@ fn coverage(verdicts: &[&ProgramVerdict<'_>]) -> ConditionCoverage {
     ConditionCoverage {
         checked: checked.len(),
         undecided: undecided.difference(&checked).map(|&(place, _)| place.clone()).collect(),
-        missing_handlers: verdicts.iter().flat_map(|verdict| verdict.missing_handlers).cloned().collect(),
+        missing_handlers: verdicts.iter().flat_map(|verdict| &verdict.program.missing_handlers).cloned().collect(),
     }
 }
 
@@ -107,7 +108,7 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
     let violations = violations.filter(|violation| promoted.fails(violation.condition)).collect();
     let listed = program.conditions.iter().filter(|condition| condition.is_listed());
     let conditions = listed.filter_map(|condition| Some((condition, evaluation.is_decided(condition)?))).collect();
-    Some(ProgramVerdict { groups: read, violations, conditions, missing_handlers: &program.missing_handlers })
+    Some(ProgramVerdict { groups: read, violations, conditions, program })
 }
 
 /// Returns the position and the variable name to which a violation is attributed. The file may or may not set the
@@ -116,10 +117,22 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
     (violation.value.map_or(violation.group.place, |value| value.place), violation.variable)
 }
 
-fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Finding {
+/// Returns the strongest form of a violated condition. The candidates are the other conditions that the value violates,
+/// and the conditions on its variable from other paths to the same statement.
+fn strongest<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
+    let ProgramVerdict { program, violations, .. } = verdict;
+    let is_culprit = |&input: &u32| program.inputs[input as usize].name == violation.variable;
+    let at_place = program.conditions.iter().filter(|it| it.place == violation.condition.place);
+    let alike = violations.iter().filter(|it| culprit(it) == culprit(violation) && it.doubt == violation.doubt);
+    let candidates = at_place.filter(|it| it.inputs.iter().any(is_culprit)).chain(alike.map(|it| it.condition));
+    candidates.fold(violation.condition, |best, it| if it.supersedes(best) { it } else { best })
+}
+
+/// Reports the failure that a violation causes, and quotes the condition `shown`.
+fn finding(violation: &ViolatedCondition<'_>, shown: &StartupCondition, path: &Path, text: &[u8]) -> Finding {
     let ViolatedCondition { condition, group, value, variable, read, doubt } = *violation;
     let written = value.and_then(|value| text.get(value.range.clone()));
-    let violates = match &condition.text {
+    let violates = match &shown.text {
         Some(text) => format!("violates the condition '{text}'"),
         None => "fails one of the program's tests".to_owned(),
     };
@@ -138,14 +151,16 @@ fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Findi
     finding.concerns(variable);
     let (place, message) = (&condition.place, &condition.message);
     let failure = match condition.consequence {
-        Consequence::Stop if message.is_empty() => format!("The program stops at {place}"),
-        Consequence::Stop => format!("The program stops at {place} (\"{message}\")"),
+        Consequence::Stop => stop_text(place, message),
         Consequence::FixedBound | Consequence::AllocatedBound => {
             format!("A subscript of '{message}' is out of bounds at {place}")
         }
         Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {place}"),
     };
     finding.remark(format!("{failure}; the value is read at {read}"));
+    if shown.place != *place {
+        finding.remark(format!("The quoted condition is required at {}", shown.place));
+    }
     if let Some(doubt) = doubt {
         finding.lower(doubt);
     }
