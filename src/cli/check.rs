@@ -315,7 +315,10 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         };
         let others = match summary.other_fixes {
             0 => String::new(),
-            count => format!("{} could be fixed with --fix-specs", counted(count, "finding")),
+            count => format!(
+                "{} could be fixed with --fix-specs, which accepts the code as it is",
+                counted(count, "finding")
+            ),
         };
         let mut lines = vec![self.checker.sentence(summary, &self.output_settings), others, edit_line];
         lines.retain(|line| !line.is_empty());

@@ -30,7 +30,8 @@ use crate::RULES;
 /// The examples at the end of `camfort-rs guard --help`.
 pub(super) const GUARD_EXAMPLES: &str = "\
 Examples:
-  camfort-rs guard --base main src/         show changed reads and ranges, and uses that were not updated
+  camfort-rs guard                          compare with the last commit
+  camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
   camfort-rs guard --base ../v1.2 .         compare with another directory
   camfort-rs guard --save arrays.lock src/  record the arrays and their uses in a lock file
   camfort-rs guard --base arrays.lock src/  compare with that lock file later
@@ -51,8 +52,8 @@ pub(super) struct GuardArguments {
     paths: Vec<PathBuf>,
     /// Compare with this directory, lock file or git revision (a tag, a branch, `HEAD~3`); the repository is the one
     /// that contains the first path
-    #[arg(long, value_name = "DIR|LOCK|REV", required_unless_present_any = ["save", "show_settings"])]
-    pub base: Option<String>,
+    #[arg(long, value_name = "DIR|LOCK|REV", default_value = "HEAD")]
+    pub base: String,
     /// Record every array and its uses in a lock file, for a later comparison
     #[arg(long, value_name = "FILE", conflicts_with_all = ["base", "fix", "diff"])]
     pub save: Option<PathBuf>,
@@ -97,7 +98,8 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let options = &arguments.output_options;
     let flags = run::flags(&paths, &arguments.source, options);
     let mut settings = run::settings(flags, &paths, &arguments.source)?;
-    if let Some(base) = arguments.base.as_deref().map(Path::new).filter(|base| base.is_dir()) {
+    let base = Path::new(&arguments.base);
+    if base.is_dir() && arguments.save.is_none() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
         settings.source.roots = settings.source.roots.with_directory(base);
         let headers = &settings.source.headers;
@@ -120,19 +122,19 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         run::report_no_files(&found, terminal);
     }
     let all_read = found.unreadable.is_empty();
-    let exit = match (&arguments.save, &arguments.base) {
-        (Some(file), _) if found.files.is_empty() || !all_read => {
+    let exit = match &arguments.save {
+        Some(file) if found.files.is_empty() || !all_read => {
             bail!("'{}' was not written, because some paths could not be read", file.display())
         }
-        (Some(file), _) => {
+        Some(file) => {
             let program = Program::beside(found.files, &settings.source, file);
             save(&driver, &settings, &program, file, options.quiet, terminal)?
         }
-        (None, Some(name)) => {
-            let (base, program) = base::open(name, &paths.paths, found.files, &settings.source, &exclusions)?;
+        None => {
+            let (base, program) =
+                base::open(&arguments.base, &paths.paths, found.files, &settings.source, &exclusions)?;
             compare(&driver, arguments, &settings, &base, program, terminal)?
         }
-        (None, None) => bail!("either --base or --save is required"),
     };
     Ok(if all_read { exit } else { Exit::Failure })
 }

@@ -316,7 +316,7 @@ impl Task for InferTask {
 
     fn closing(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
         let sentence = summary.sentence(&summary.counts.sentence());
-        format!("{sentence}\n{}{}", summary.counts.left_alone(), self.edit_line(summary, failed))
+        format!("{sentence}\n{}{}", summary.counts.omissions(self.selection.reasons), self.edit_line(summary, failed))
     }
 }
 

@@ -171,6 +171,7 @@ impl BaselineUse {
     }
 
     /// Ends a run of a command. The run says nothing about the entries of files and rules that it did not check.
+    /// Returns a sentence for the user, which is empty if the baseline played no part.
     fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<String> {
         let found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file.display();
@@ -193,6 +194,7 @@ impl BaselineUse {
         let gone = other.iter().filter(|entry| was_checked(entry)).count();
         let sentence = format!("{} hidden by the baseline '{file}'", counted(present.len(), "finding"));
         Ok(match gone {
+            0 if present.is_empty() => String::new(),
             0 => sentence,
             _ => format!("{sentence}; {gone} no longer found (`--write-baseline` updates the baseline)"),
         })

@@ -27,8 +27,8 @@ use super::terminal::Terminal;
 /// The examples at the end of `camfort-rs requires --help`.
 pub(super) const REQUIRES_EXAMPLES: &str = "\
 Examples:
-  camfort-rs requires src/                              show the conditions on arguments and namelist variables
-  camfort-rs requires --all src/                        also show conditions on internal state, and approximate ones
+  camfort-rs requires src/                              show conditions on arguments and namelists
+  camfort-rs requires --all src/                        add internal and approximate conditions
   camfort-rs requires --entry run_model src/            show the preconditions of one procedure
   camfort-rs requires --entry run_model --schema src/   print them as JSON Schema
 

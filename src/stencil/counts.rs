@@ -98,26 +98,23 @@ impl InferenceCounts {
         }
     }
 
-    /// Returns a summary such as `12 specifications for 9 of 10 array computations, 2 arrays without one`.
+    /// Returns a summary such as `12 specifications for 9 of 10 array computations`.
     pub fn sentence(&self) -> String {
-        let text = format!(
-            "{} for {} of {}",
-            counted(self.specifications, "specification"),
-            self.specified_computations,
-            counted(self.computations, "array computation"),
-        );
-        match self.unspecified.values().sum() {
-            0 => text,
-            unspecified => format!("{text}, {} without one", counted(unspecified, "array")),
-        }
+        let all = counted(self.computations, "array computation");
+        format!("{} for {} of {all}", counted(self.specifications, "specification"), self.specified_computations)
     }
 
-    /// Returns a line about the statements that only `--all` annotates, or an empty string if there are none.
-    pub fn left_alone(&self) -> String {
-        match self.left_alone {
-            0 => String::new(),
-            count => format!("{} left alone (--all annotates these too)\n", counted(count, "pointwise statement")),
-        }
+    /// Returns the lines that account for the remaining computations, and for the arrays without a specification.
+    pub fn omissions(&self, shows_reasons: bool) -> String {
+        let others = self.computations - self.specified_computations - self.left_alone;
+        let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
+        let lines = [
+            (self.left_alone, "pointwise computation", "left alone", " (--all annotates these too)"),
+            (others, "other computation", "without any specification", ""),
+            (self.unspecified.values().sum(), "array", "without a specification, over all computations", hint),
+        ];
+        let lines = lines.into_iter().filter(|&(count, ..)| count > 0);
+        lines.map(|(count, noun, state, hint)| format!("{} {state}{hint}\n", counted(count, noun))).collect()
     }
 
     /// Formats the percentage of computations that have a specification for every array. Returns an empty string if

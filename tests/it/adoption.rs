@@ -102,6 +102,9 @@ fn baseline_findings_stay_hidden_when_they_move() {
     fs::write(folder.path("src/a.f90"), KERNEL).unwrap();
     let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
     assert!(ran.status == 0 && ran.notes.contains("1 no longer found"), "{}", ran.notes);
+    folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "src"]);
+    let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
+    assert!(ran.status == 0 && !ran.notes.contains("baseline"), "{}", ran.notes);
 }
 
 #[test]

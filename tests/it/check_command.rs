@@ -92,7 +92,12 @@ fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let ran = folder.run(&["check", "--fix", "."]);
-    assert!(ran.notes.ends_with("2 findings could be fixed with --fix-specs\n1 file fixed\n"), "{}", ran.notes);
+    assert!(
+        ran.notes
+            .ends_with("2 findings could be fixed with --fix-specs, which accepts the code as it is\n1 file fixed\n"),
+        "{}",
+        ran.notes
+    );
     // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
     // A missing `readOnce` may mean that the code should read an element twice.

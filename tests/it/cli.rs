@@ -36,6 +36,16 @@ fn help_is_as_documented() {
 }
 
 #[test]
+fn the_examples_in_the_help_are_not_wrapped() {
+    for command in ["lint", "check", "infer", "guard", "inputs", "shapes", "requires"] {
+        let help = Folder::with(&[]).run(&[command, "-h"]).output;
+        for line in help.split_once("Examples:\n").unwrap().1.lines().take_while(|line| !line.is_empty()) {
+            assert!(line.contains("camfort-rs") || line.starts_with("    "), "{command}: {line}");
+        }
+    }
+}
+
+#[test]
 fn every_command_is_in_a_group_of_the_help() {
     let folder = Folder::with(&[]);
     folder.run(&["man", "pages"]);
@@ -168,7 +178,9 @@ fn why_names_the_arrays_without_a_specification() {
     1 array without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
     1 file, 7 lines; 100 % analysed
-    7 statements: 0 specifications for 0 of 1 array computation, 1 array without one
+    7 statements: 0 specifications for 0 of 1 array computation
+    1 other computation without any specification
+    1 array without a specification, over all computations
     ");
 }
 
@@ -492,7 +504,9 @@ fn statistics_show_the_share_of_fully_specified_computations() {
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
            1  symbolic-offset      an offset is not known at compile time
     1 file, 21 lines; 100 % analysed
-    21 statements: 1 specification for 1 of 3 array computations, 2 arrays without one
+    21 statements: 1 specification for 1 of 3 array computations
+    2 other computations without any specification
+    2 arrays without a specification, over all computations (--report --why gives the reasons)
     ");
 }
 

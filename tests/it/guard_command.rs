@@ -49,6 +49,7 @@ fn a_revision_a_directory_and_a_lock_file_give_the_same() {
     );
     assert!(by_revision.output.contains("src/heat.f90:4:3: G002"), "{}", by_revision.output);
     assert!(by_revision.notes.contains("1 file is unchanged and unaffected"), "{}", by_revision.notes);
+    assert_eq!(folder.run(&["guard", "--format", "concise"]).output, by_revision.output, "the default is HEAD");
     // A change in another file affects this use, also when the command runs in a subdirectory.
     let from_below = folder.run_in("src", &["guard", "--base", "v1", "--format", "concise"]);
     assert!(from_below.output.contains("heat.f90:4:3: G002"), "{}", from_below.output);
@@ -92,7 +93,6 @@ fn uses_that_cannot_be_compared_are_reported() {
         assert!(ran.status == 2 && ran.notes.contains(words), "{arguments:?}: {} {}", ran.status, ran.notes);
     };
     fails(&["guard", "--base", "v9", "."], "not a revision of the repository");
-    fails(&["guard", "."], "--base");
     fails(&["guard", "--base", "src/heat.f90", "."], "not a camfort-rs lock file");
     fails(&["guard", "--save", "x.lock", "nowhere"], "not written");
     assert!(!folder.path("x.lock").exists());

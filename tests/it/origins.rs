@@ -102,7 +102,7 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
     let text = procedure("c(j) = c(j) - c(1)");
     assert_eq!(annotated(&text), text);
     let plain = run(&text, &["infer", "--report", "--why"]);
-    assert!(plain.output.contains("left alone") && plain.notes.contains("1 pointwise statement left alone"));
+    assert!(plain.output.contains("left alone") && plain.notes.contains("1 pointwise computation left alone"));
     for flag in ["--all", "--paper"] {
         assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("pointed(dim=1) :: c"));
     }
