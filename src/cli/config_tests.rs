@@ -82,6 +82,7 @@ fixed-line-length = 132
 include-paths = ["include"]
 defines = ["MPI", "N=3"]
 compile-commands = "none"
+baseline = "known.txt"
 branches = "primary"
 max-configurations = 4
 exclude = ["vendor", "src/gen/**"]

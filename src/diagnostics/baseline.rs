@@ -14,8 +14,8 @@ use super::fingerprint::Fingerprints;
 use super::render::quotation::printable;
 use super::{Finding, paths};
 
-/// The first line of a baseline file, with the version of the format.
-const HEAD: &str = "# camfort-rs baseline 1: known findings, written by `check --write-baseline`";
+/// The start of a baseline file, with the version of the format.
+const HEAD: &str = "# camfort-rs baseline 1:";
 
 /// A known finding.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -65,7 +65,7 @@ impl Baseline {
     /// If the header is missing or a line is malformed.
     pub fn parse(text: &str, directory: &Path) -> Result<Self, BaselineError> {
         let mut baseline = Baseline::new(directory);
-        if text.lines().next() != Some(HEAD) {
+        if !text.starts_with(HEAD) {
             return Err(BaselineError::NoBaseline);
         }
         for (number, line) in text.lines().enumerate() {
@@ -80,7 +80,7 @@ impl Baseline {
     /// Returns the contents of the baseline file.
     pub fn text(&self) -> String {
         let lines: String = self.findings.iter().map(|finding| format!("{finding}\n")).collect();
-        format!("{HEAD}\n{lines}")
+        format!("{HEAD} known findings, written by `--write-baseline`\n{lines}")
     }
 
     /// Returns the baseline entry for each finding of one file, in the order of the findings.
@@ -171,6 +171,6 @@ mod tests {
         assert_eq!(parse(""), Err(BaselineError::NoBaseline));
         assert_eq!(parse("{}"), Err(BaselineError::NoBaseline));
         assert_eq!(parse(&format!("{HEAD}\n\n# a remark\nS010 12 a.f90\n")), Err(BaselineError::Line(4)));
-        assert_eq!(parse(&format!("{HEAD}\n")), Ok(()));
+        assert_eq!(parse(&format!("{HEAD} any remark\n")), Ok(()));
     }
 }
