@@ -24,5 +24,5 @@ pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyh
 }
 
 fn list() -> String {
-    RULES.rules().map(|rule| format!("{}  {:<7}  {}\n", rule.code, rule.level.name(), rule.name)).collect()
+    RULES.rules().map(|rule| format!("{}  {:<7}  {}\n", rule.code, rule.default_level().name(), rule.name)).collect()
 }

@@ -12,7 +12,7 @@ pub fn text(rule: &Rule) -> String {
         "## {} `{}` ({})\n\n{}\n**Example.**\n\n{}\n\n**Corrected.**\n\n{}\n{}{}",
         rule.code,
         rule.name,
-        rule.level.name(),
+        rule.default_level().name(),
         rule.explanation.split("\n\n").map(wrapped).collect::<Vec<_>>().join("\n"),
         example(rule.bad_example),
         example(rule.good_example),

@@ -8,6 +8,15 @@ use globset::{GlobBuilder, GlobMatcher};
 
 use super::{Finding, Level, Rule, Severity, paths};
 
+crate::reasons! {
+    /// A reason that concerns a whole rule.
+    pub enum LevelReason {
+        /// See [`Rule::is_provisional`].
+        ProvisionalRule => Note: "This rule found too few bugs in unseen codes to warn by default; to get warnings, \
+            set its level in camfort.toml",
+    }
+}
+
 /// The configured levels that override the defaults of rules.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Levels {
@@ -83,11 +92,11 @@ impl Levels {
         self.typed.insert(rule, Level::Off);
     }
 
-    /// Turns on a rule that is off. The rule gets its default level, or becomes a warning if it is off by default.
+    /// Turns on a rule that is off or provisional. It gets its own level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
         let own = if rule.level == Level::Off { Level::Warning } else { rule.level };
         let of_files = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));
-        if rule.level == Level::Off {
+        if rule.level == Level::Off || rule.is_provisional {
             self.everywhere.entry(rule).or_insert(own);
         }
         of_files
@@ -99,7 +108,7 @@ impl Levels {
     /// Returns the level of a rule in a file. A rule that a command-line option requests is never off.
     pub fn level(&self, rule: &'static Rule, path: &Path) -> Level {
         let is_asked = rule.level == Level::Off && !rule.options.is_empty();
-        let own = if is_asked { Level::Error } else { rule.level };
+        let own = if is_asked { Level::Error } else { rule.default_level() };
         self.configured(rule, path).unwrap_or(own)
     }
 
@@ -132,6 +141,8 @@ impl Levels {
             let is_weak = finding.severity == Severity::Note && finding.rule.level > Level::Note;
             if (is_configured || finding.rule.level == Level::Off) && !is_weak {
                 finding.severity = severity;
+            } else if finding.rule.is_provisional && !is_weak {
+                finding.lower(LevelReason::ProvisionalRule);
             }
             true
         });

@@ -49,7 +49,7 @@ pub use entry::{Entry, FileSummary, NoEntry, Report};
 pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion, sort_findings};
 pub use gaps::GapPolicy;
 pub use harm::{Harm, Harmless};
-pub use levels::Levels;
+pub use levels::{LevelReason, Levels};
 pub use reason::{Reason, reason_name};
 pub use registry::{Registry, RetiredRule};
 pub use render::output::{Causes, Document, Emitted, Format, Output, Rendered, Reported};

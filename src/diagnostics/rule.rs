@@ -121,8 +121,11 @@ pub struct Rule {
     pub name: &'static str,
     /// Former names, which are still accepted wherever a rule is named.
     pub aliases: &'static [&'static str],
-    /// The default level.
+    /// The level of a finding that no reason has lowered.
     pub level: Level,
+    /// Whether the rule missed the required precision on unseen codes. Its findings are then notes, unless the user
+    /// selects it by name or sets its level.
+    pub is_provisional: bool,
     /// The way in which the rule's faults do harm.
     pub harm: Harm,
     /// Markdown paragraphs headed `**What it does.**`, `**Why it matters.**` and, if any apply, `**Options.**`.
@@ -155,6 +158,7 @@ impl Rule {
         name: "",
         aliases: &[],
         level: Level::Error,
+        is_provisional: false,
         harm: Harm::Text,
         explanation: "",
         bad_example: Example::File(""),
@@ -166,6 +170,11 @@ impl Rule {
         is_silenceable: true,
         needs_all_configurations: false,
     };
+
+    /// Returns the level that the rule has without options or settings.
+    pub fn default_level(&self) -> Level {
+        if self.is_provisional { Level::Note } else { self.level }
+    }
 
     /// Returns whether a command reports this rule.
     pub fn is_reported_by(&self, command: &str) -> bool {

@@ -32,6 +32,7 @@ fn unasserted_reasons() -> Result<(), Failed> {
         ("", Harmless::IDENTIFIERS),
         ("A", camfort_shapes::REASONS),
         ("C", camfort_lints::calls::REASONS),
+        ("C", camfort_diagnostics::LevelReason::IDENTIFIERS),
         ("I", camfort_inputs::REASONS),
         ("L", camfort_lints::loops::REASONS),
         ("M", camfort_lints::mpi::REASONS),

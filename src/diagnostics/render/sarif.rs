@@ -170,7 +170,7 @@ fn descriptor(rule: &Rule) -> ReportingDescriptor {
         short_description: message(words),
         full_description: message(rule.explanation.to_owned()),
         help: Message { text: help.clone(), markdown: Some(help) },
-        default_configuration: ReportingConfiguration { level: level(rule.level) },
+        default_configuration: ReportingConfiguration { level: level(rule.default_level()) },
     }
 }
 

@@ -12,7 +12,8 @@ pub(super) const CHECKED: &[&Rule] =
 /// All C rules, ordered by code.
 pub const RULES: &[&Rule] = &[&ARGUMENT_COUNT, &ARGUMENT_TYPE, &FORMAT_MISMATCH, &ALIASED_ARGUMENTS, &ABSENT_OPTIONAL];
 
-const CALL_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
+const CALL_RULE: Rule =
+    Rule { level: Level::Warning, is_provisional: true, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 
 /// Builds an example from a procedure and the body of a main program that calls it.
 macro_rules! example {
