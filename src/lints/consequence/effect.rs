@@ -7,10 +7,10 @@ use camfort_diagnostics::Harmless;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::flow::ends_program;
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::procedures::{StopReport, is_error_message, literal_text, opening_message};
+use camfort_semantics::procedures::{HiddenText, StopReport, is_error_message, literal_text, opening_message};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::limits;
-use camfort_syntax::forms::as_name;
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, StatementId,
@@ -225,6 +225,38 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let labelled = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
         if let StatementKind::Format(text) = labelled.kind { Some(tree.names.text(text).to_owned()) } else { None }
     }
+}
+
+/// Tests whether a statement is `if (associated(p)) nullify(p)`, or begins an equivalent construct. The pointer then
+/// tests as disassociated, whatever the result of the first test was.
+pub(crate) fn only_nullifies(file: &FileAccesses<'_>, id: StatementId) -> bool {
+    nullified_if_associated(file, id).is_some()
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "the idiom has no other statements")]
+fn nullified_if_associated(file: &FileAccesses<'_>, id: StatementId) -> Option<SymbolId> {
+    let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
+    let intrinsic = |expression, name: &str| {
+        let call = as_reference(expression).filter(|it| tree.names.text(it.parts[0].name.name) == name)?;
+        (resolved.classify(tree, id, call)[..] == [PartClass::Intrinsic]).then_some(call)
+    };
+    let (condition, action, last) = match &tree.statements[id].kind {
+        StatementKind::If { condition, action } => (condition, &action.kind, id),
+        StatementKind::IfThen(condition) => {
+            let end = tree.constructs[tree.construct_of[id]?].end.filter(|&end| end == id + 2)?;
+            (condition, &tree.statements[id + 1].kind, end)
+        }
+        _ => return None,
+    };
+    let pointer = match action {
+        StatementKind::Nullify(pointers) if pointers.len() == 1 => &pointers[0],
+        StatementKind::PointerAssignment { target, value } if intrinsic(value, "null").is_some() => target,
+        _ => return None,
+    };
+    let name = pointer.as_name()?.name;
+    let tested = intrinsic(condition, "associated")?.arguments().map(|it| it.expression().and_then(as_name));
+    let symbol = resolved.symbol_at(id, name)?;
+    (tested.eq([Some(name)]) && !HiddenText::new(tree).may_hide(name, id, last)).then_some(symbol)
 }
 
 /// Tests whether a word of a lower-case text begins or ends with one of `parts`.

@@ -19,6 +19,7 @@ use camfort_syntax::{StatementId, Tree, UnitId, declarative};
 
 use crate::context::FileContext;
 use effect::ValueTrace;
+pub(crate) use effect::only_nullifies;
 use feasibility::Feasibility;
 
 /// Lowers each error and warning that cannot change a result to a note. Without `program`, every procedure counts as
@@ -114,6 +115,7 @@ impl Consequences<'_, '_> {
             _ if sites.is_empty() => None,
             Harm::Value => trace.of_values(&sites),
             Harm::Element if !self.may_access_wrong_memory(unit, main.statement) => trace.of_values(&sites),
+            Harm::Allocation if only_nullifies(self.file.accesses(), main.statement) => Some(Harmless::NoEffect),
             Harm::Allocation if self.is_used_unallocated(unit, self.blamed_access(finding, unit)?) => None,
             _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
         })

@@ -76,11 +76,12 @@ pub(super) fn finding<'a>(
     Some(finding)
 }
 
-/// Returns a finding if the first reference to a local pointer is ASSOCIATED, which needs a defined status.
+/// Returns a finding and its statement if the first reference to a local pointer is ASSOCIATED, which needs a defined
+/// status.
 pub(super) fn undefined_inquiry(
     procedure: ProcedureContext<'_, '_>,
     variable: &TrackedVariable<'_>,
-) -> Option<Finding> {
+) -> Option<(Finding, StatementId)> {
     // The variables of a main program are static, so in practice they start as null pointers.
     let is_static = variable.tree.units[procedure.id].kind == UnitKind::MainProgram;
     if !(variable.symbol.is_pointer && variable.is_undefined_on_entry) || is_static {
@@ -102,7 +103,7 @@ pub(super) fn undefined_inquiry(
         let message = format!("'{}' is tested with ASSOCIATED before anything sets it", variable.name(&inquiry));
         let mut finding = variable.finding(&NOT_ALLOCATED, &inquiry, message, "its status is undefined");
         finding.help("add a NULLIFY statement before the test");
-        finding
+        (finding, statement)
     })
 }
 

@@ -37,6 +37,7 @@ use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 
 use crate::Family;
+use crate::consequence::only_nullifies;
 use crate::context::FileContext;
 use never::ReadSelection;
 use reasons::UndefinedReason;
@@ -65,9 +66,13 @@ impl Family for Undefined {
             let (unit, mut variables) = (procedure.id, tracker.variables(procedure.id));
             variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
             for parts in variables.chunk_by(|one, next| one.key.symbol == next.key.symbol) {
-                if let Some(finding) = parts.iter().find_map(|it| allocation::undefined_inquiry(procedure, it)) {
+                if let Some((finding, test)) = parts.iter().find_map(|it| allocation::undefined_inquiry(procedure, it))
+                {
                     findings.push(finding);
-                    continue;
+                    // A harmless test must not hide a later fault.
+                    if !only_nullifies(context.accesses(), test) {
+                        continue;
+                    }
                 }
                 let found = parts.iter().filter_map(|it| Some((it, check(&tracker, it, &mut solver)?)));
                 let first = found.min_by_key(|(_, it)| (Reverse(it.severity), it.location.clone()));
