@@ -167,8 +167,10 @@ struct FormatControl<'t> {
 
 impl<'t> FormatControl<'t> {
     fn new(format: &FormatSpecification, reader: ItemReader<'t>, is_strict: bool) -> Self {
-        let (mut letters, mut reversion) =
-            (expanded(&format.items), expanded(&format.items[..format.reversion()]).len());
+        // Control never leaves an unlimited group.
+        let unlimited = format.items.iter().position(|item| item.repeat.is_none());
+        let mut letters = expanded(&format.items[..unlimited.map_or(format.items.len(), |at| at + 1)]);
+        let mut reversion = expanded(&format.items[..unlimited.unwrap_or(format.reversion())]).len();
         if limits::exceeds!(letters.len(), MAX_DESCRIPTORS) {
             // G fits every type, so it stands for the rest of the format.
             (letters[MAX_DESCRIPTORS], reversion) = (b'g', MAX_DESCRIPTORS);

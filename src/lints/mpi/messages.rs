@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::{BaseType, Resolved, Symbol};
+use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolKind};
 use camfort_syntax::forms::{as_name, as_reference, form};
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, Tree};
@@ -69,6 +69,11 @@ impl<'t> CallSite<'t> {
         self.call.arguments().nth(operand.find(keywords)?)?.expression()
     }
 
+    fn constant(self, name: &str) -> Option<i64> {
+        let symbol = self.names.symbol_at(self.id, self.tree.names.get(name)?)?;
+        if let SymbolKind::Parameter(value) = self.names.symbol(symbol).kind { value } else { None }
+    }
+
     fn count(self, transfer: Transfer) -> Option<i64> {
         self.names.constant(self.tree, self.id, self.argument(transfer.count)?)
     }
@@ -103,6 +108,8 @@ impl<'t> CallSite<'t> {
         // A complex number may be sent as two reals, and two reals as a complex number.
         let part = |type_| if type_ == Complex { Real } else { type_ };
         let fits = |(name, other, bytes): Datatype| {
+            // By definition, this constant is the kind of MPI_INTEGER.
+            let bytes = if name == "mpi_integer" { self.constant("mpi_integer_kind").unwrap_or(bytes) } else { bytes };
             name == "mpi_byte" || part(other) == part(type_) && kind.is_none_or(|kind| kind == bytes)
         };
         let size = |type_, bytes: i64| if type_ == Complex { bytes.saturating_mul(2) } else { bytes };
