@@ -276,7 +276,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         })
     }
 
-    /// Tests whether the two statements before this one and the two after it also subtract the element `centre`. A
+    /// Tests whether this statement is the first or the middle one of five that all subtract the element `centre`. A
     /// table of the differences between a cell and all its neighbours often lists the cell itself too.
     fn is_centre_of_table(&self, centre: &Expression) -> bool {
         let subtracts_centre = |index: Option<usize>| {
@@ -284,7 +284,8 @@ impl<'t> DuplicateSearch<'_, 't> {
             let Some(StatementKind::Assignment { value, .. }) = statement.map(|one| &one.kind) else { return false };
             matches!(terms(value)[..], [(first, _), (second, term)] if first != second && form(term) == form(centre))
         };
-        [-2, -1, 1, 2].into_iter().all(|offset| subtracts_centre(self.statement.index().checked_add_signed(offset)))
+        let is_row = |offset| subtracts_centre(self.statement.index().checked_add_signed(offset));
+        [-2, -1, 1, 2].into_iter().all(is_row) || !is_row(-1) && (1..=4).all(is_row)
     }
 
     /// Tests whether a nearby statement divides something else by `divisor`. A table of values relative to a reference
