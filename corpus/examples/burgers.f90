@@ -3,7 +3,7 @@
 ! Equation: du/dt + d(u**2/2)/dx = nu d2u/dx2
 ! Scheme:   local Lax-Friedrichs (Rusanov) flux at the faces, central viscous term. The first half steps with a fixed
 !           dt. In the second half dt comes from the largest speed, a reduction over all of u: through dt the new value
-!           depends on every element of u, so u has no specification there, the other arrays have.
+!           depends on every element of u.
 program burgers
   implicit none
   integer, parameter :: n = 200

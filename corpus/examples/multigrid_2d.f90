@@ -2,8 +2,8 @@
 !
 ! Equation: laplacian(u) = f on the unit square, u = 0 on its sides
 ! Scheme:   damped Jacobi smoothing, full-weighting restriction of the residual, coarse solve by Gauss-Seidel, bilinear
-!           prolongation. Between the grids an index is doubled: those transfers have no fixed neighbourhood, so no
-!           specification can be given for them.
+!           prolongation. Between the grids an index is doubled: the restriction has no fixed neighbourhood, so no
+!           specification can be given for it.
 program multigrid_2d
   implicit none
   integer, parameter :: nc = 16, nf = 2*nc
