@@ -129,7 +129,9 @@ impl<'t> SymbolicUnit<'t> {
                     let upper = bound(upper)?;
                     // Old code writes `x(1)` for `x(*)`, and `x(0:1)` for `x(0:*)`. But `u(n,0:1)` has two time levels.
                     let has_usual_start = has_default_lower || rank == 1 && lower.as_constant() == Some(0);
-                    let is_open = is_last && has_open_end && has_usual_start && upper.as_constant() == Some(1);
+                    let is_placeholder = has_usual_start && upper.as_constant() == Some(1)
+                        || self.code.declared.has_placeholder_bound(self.code.resolved, key.symbol);
+                    let is_open = is_last && has_open_end && is_placeholder;
                     let made = explicit_dimension(lower, upper)?;
                     if is_open { DimensionBounds { upper: None, ..made } } else { made }
                 }
