@@ -111,11 +111,14 @@ impl KnownFindings {
         let NarrowingArguments { write_baseline, ref since, staged, .. } = *arguments;
         ensure!(file.is_some() || !write_baseline, "--write-baseline needs --baseline, or `baseline` in camfort.toml");
         let first = named.first().map_or(Path::new("."), PathBuf::as_path);
-        let read = |name| revision::read_base(name, first).with_context(|| format!("cannot compare with '{name}'"));
+        let index = staged.then(|| revision::read_staged(first)).transpose()?;
+        let read = |name| {
+            revision::read_base(name, first, index.as_ref()).with_context(|| format!("cannot compare with '{name}'"))
+        };
         Ok(KnownFindings {
             baseline: file.map(|file| BaselineUse::open(file, write_baseline)).transpose()?,
             revision: since.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
-            staged: staged.then(|| revision::read_staged(first)).transpose()?,
+            staged: index,
         })
     }
 
@@ -157,6 +160,9 @@ impl BaselineUse {
             true => Baseline::new(&directory),
             false => {
                 let text = files::read_text(file).with_context(|| format!("cannot read '{name}'"))?;
+                // Writing the baseline again is the way to resolve a merge conflict in it.
+                let is_kept = |line: &&str| !(is_to_be_written && line.starts_with(['<', '|', '=', '>']));
+                let text = String::from_iter(text.split_inclusive('\n').filter(is_kept));
                 Baseline::parse(&text, &directory).with_context(|| format!("'{name}'"))?
             }
         };

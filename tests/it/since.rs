@@ -147,3 +147,24 @@ fn staged_files_are_read_from_the_index() {
         assert_eq!(folder.run(&["lint", "--staged"]).status, status);
     }
 }
+
+#[test]
+fn a_staged_rename_is_recognised_whatever_the_work_tree_holds() {
+    let folder = committed(&[("a.f90", OVERRUN)]);
+    git(&folder, ".", &["mv", "a.f90", "b.f90"], "");
+    for (file, text) in [("b.f90", GRID), ("a.f90", OVERRUN)] {
+        fs::write(folder.path(file), text).unwrap();
+        assert_eq!(folder.run(&["lint", "--staged"]).status, 0, "{file}");
+    }
+}
+
+#[test]
+fn writing_a_baseline_resolves_a_merge_conflict() {
+    let folder = Folder::with(&[("a.f90", OVERRUN), ("camfort.toml", "baseline = 'known.txt'")]);
+    folder.run(&["lint", "--write-baseline"]);
+    let clean = folder.text("known.txt");
+    fs::write(folder.path("known.txt"), clean.replacen('\n', "\n<<<<<<< HEAD\n=======\n", 1) + ">>>>>>> b\n").unwrap();
+    assert_eq!(folder.run(&["lint"]).status, 2);
+    assert_eq!(folder.run(&["lint", "--write-baseline"]).status, 0);
+    assert_eq!(folder.text("known.txt"), clean);
+}

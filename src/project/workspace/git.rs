@@ -124,10 +124,10 @@ impl Repository {
             Some(_) => command.env("PATH", NOWHERE).env("GIT_EXEC_PATH", NOWHERE),
             None => command.envs(env::var_os("PATH").map(|path| ("PATH", path))),
         };
-        // Git runs a hook at the root of the work tree, and names a temporary index for commands like `git commit -a`.
-        let is_at_root = paths::real(Path::new(".")) == self.root;
+        // For commands like `git commit -a`, git gives its hooks a temporary index. It is not for other repositories.
+        let is_current = paths::work_tree(&paths::real(Path::new("."))) == Some(&self.root);
         command
-            .envs(env::vars_os().filter(|(name, _)| is_at_root && name == "GIT_INDEX_FILE"))
+            .envs(env::vars_os().filter(|(name, _)| is_current && name == "GIT_INDEX_FILE"))
             .envs(self.root.parent().map(|parent| ("GIT_CEILING_DIRECTORIES", parent)))
             // This list of allowed transports overrides every `protocol.*.allow`.
             .env("GIT_ALLOW_PROTOCOL", "none")

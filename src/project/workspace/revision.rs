@@ -47,6 +47,11 @@ impl Revision {
         self.files.binary_search(&paths::real(path)).is_ok()
     }
 
+    /// Returns the revision's version of a file, unless it is absent or too large.
+    fn contents(&self, file: &Path) -> Option<Vec<u8>> {
+        self.different.get(file).cloned().unwrap_or_else(|| is_comparable(file).then(|| files::read(file).ok())?)
+    }
+
     /// Returns the files that a run on the named paths would have found in the revision.
     pub fn sources(&self, named: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
         let named: Vec<PathBuf> = named.iter().map(|path| paths::real(path)).collect();
@@ -151,28 +156,33 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     })
 }
 
-/// Reads a revision to compare findings with. Renamed files appear under their new names, and `HEAD` is empty before
-/// the first commit.
+/// Reads a revision to compare findings with. Renamed files appear under their names in `staged`, or else in the work
+/// tree. `HEAD` is empty before the first commit.
 ///
 /// # Errors
 ///
 /// As for [`read`].
-pub fn read_base(name: &str, path: &Path) -> anyhow::Result<Revision> {
+pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::Result<Revision> {
     if name == "HEAD" && !exists(name, path) {
         // This query fails if git refuses the whole repository.
         return Repository::containing(path)?.output(GitQuery::IsShallow).map(|_| Revision::default());
     }
     let mut revision = read(name, path)?;
-    let removed = revision.files.iter().filter(|file| !file.exists());
-    let removed = Vec::from_iter(removed.filter_map(|file| Some((file, revision.different.get(file)?.as_deref()?))));
-    let added = BTreeSet::from_iter(revision.different.keys().filter(|file| !revision.contains(file)));
-    let added = added.into_iter().filter(|file| !removed.is_empty() && is_comparable(file));
-    let renames = changes::renames(&removed, added.filter_map(|file| Some((file.clone(), files::read(file).ok()?))));
+    let work_tree = Revision::default();
+    let is_removed =
+        |file: &&PathBuf| staged.map_or_else(|| !file.exists(), |it| it.files.binary_search(file).is_err());
+    let gone = revision.files.iter().filter(is_removed);
+    let mut old_texts = BTreeMap::from_iter(gone.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
+    let removed = Vec::from_iter(old_texts.iter().map(|(file, text)| (file, &text[..])));
+    let added =
+        BTreeSet::from_iter(revision.different.keys().filter(|it| !removed.is_empty() && !revision.contains(it)));
+    let added = added.into_iter().filter_map(|file| Some((file.clone(), staged.unwrap_or(&work_tree).contents(file)?)));
+    let renames = changes::renames(&removed, added);
     let different = Arc::make_mut(&mut revision.different);
     for file in &mut revision.files {
         if let Some(new) = renames.get(file) {
             // The old name stays readable, because the revision's INCLUDE lines use it.
-            different.insert(new.clone(), different.get(file).cloned().flatten());
+            different.insert(new.clone(), old_texts.remove(file));
             file.clone_from(new);
         }
     }
