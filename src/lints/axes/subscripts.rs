@@ -66,20 +66,28 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
         && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, wrong)
     {
         file.suggest(&mut finding, tuple.statement, name, file.text(statement, counter));
+        if wrong.expected.agreeing == 0 && !is_repeated(wrong) {
+            finding.withhold_replacement("the declared bounds may be wrong instead");
+        }
     }
     finding
+}
+
+/// Tests whether the loop variable of a subscript occurs in another subscript of the reference too.
+fn is_repeated(wrong: &IndexUse<'_>) -> bool {
+    let IndexOrigin::Counter(range, _) = wrong.index().origin else { return false };
+    wrong.tuple.indices.iter().filter(|it| matches!(it.origin, IndexOrigin::Counter(own, _) if own == range)).count()
+        > 1
 }
 
 /// Tests whether a reference repeats a loop variable, as `a(i,i)` does, where no other index could have been meant:
 /// neither the enclosing loops nor the other subscripts in the loop are on the axis of the dimension.
 fn is_diagonal(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
     let (sites, tuple) = (&file.sites, wrong.tuple);
-    let IndexOrigin::Counter(range, _) = wrong.index().origin else { return false };
-    let repeats = tuple.indices.iter().filter(|it| matches!(it.origin, IndexOrigin::Counter(own, _) if own == range));
     let loops = std::iter::successors(tuple.outer, |&outer| sites.ranges[outer].outer).map(|it| sites.ranges[it].set);
     let in_loop = sites.tuples.iter().filter(|other| other.outer == tuple.outer).flat_map(|other| &other.indices);
     let mut sets = loops.chain(in_loop.map(|index| index.set));
-    repeats.count() > 1 && sets.all(|set| file.axis(set) != Some(wrong.expected.axis))
+    is_repeated(wrong) && sets.all(|set| file.axis(set) != Some(wrong.expected.axis))
 }
 
 /// Adds to a finding the evidence for the axis of the wrongly indexed dimension.
