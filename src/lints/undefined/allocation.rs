@@ -126,7 +126,15 @@ pub(super) fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) 
     access.is_masked
         || access.guard.any_place(&mut { tests_status })
         || has_stat && matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate)
-        || unit.is_tested(&access.guard, variable.key.symbol)
+        || is_tested(variable, access)
+}
+
+/// Tests whether a condition on the variable controls an access. For a component, the bound of a loop counts too,
+/// because another component may hold the number of its elements.
+pub(super) fn is_tested(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
+    let (unit, key) = (variable.unit, &variable.key);
+    unit.is_tested(&access.guard, key.symbol)
+        || !key.components.is_empty() && unit.is_tested(&unit.domain(access), key.symbol)
 }
 
 /// Returns the origin of the status at an access, unless that status is uncertain.

@@ -8,6 +8,7 @@ use camfort_syntax::forms::last_subscripts;
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{Argument, ArgumentValue, ExpressionKind};
 
+use super::allocation::is_tested;
 use super::reasons::UndefinedReason;
 use super::rules::NEVER_DEFINED;
 use super::tracker::Tracker;
@@ -41,7 +42,7 @@ pub(super) fn finding(
             is_update(variable, write) || is_selected && always_follows(variable, position, write)
         };
         // Under `if (allocated(a))`, an array that nothing allocates is not read.
-        let is_skipped = is_never_allocated && variable.unit.is_tested(&access.guard, variable.key.symbol);
+        let is_skipped = is_never_allocated && is_tested(variable, access);
         if !access.kind.may_read() || is_skipped || !variable.preceding_writes(position).all(is_harmless) {
             continue;
         }

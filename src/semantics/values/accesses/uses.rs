@@ -407,7 +407,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         for (position, argument) in list.items.iter().enumerate() {
             let index = argument.dummy(position, intrinsic.arguments.iter().map(|dummy| dummy.name), names);
             let dummy = index.and_then(|index| intrinsic.arguments.get(index));
-            let is_inquired = intrinsic.is_inquiry() && (index == Some(0) || intrinsic.name == "associated")
+            let is_inquired = intrinsic.is_inquiry()
+                && (index == Some(0) || matches!(intrinsic.name, "associated" | "same_type_as"))
                 || dummy.is_some_and(|dummy| dummy.name == "mold");
             let intent = dummy.map_or(Intent::In, |dummy| dummy.intent);
             if intent == Intent::In && !is_inquired {
