@@ -2,6 +2,7 @@
 
 use camfort_math::symbolic::{Condition, constant};
 use camfort_project::program::calls::{CallForm, CallResolution};
+use camfort_semantics::names::external::MPI_DATATYPES;
 use camfort_semantics::names::{BaseType, SymbolType};
 use camfort_syntax::{Expression, ExpressionKind};
 
@@ -72,6 +73,12 @@ fn is_empty_problem(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> boo
     sizes.into_iter().any(|size| point.integer(size).as_constant().is_some_and(|value| value <= 0))
 }
 
+/// Tests whether LAPACK is only asked for the sizes of its work arrays, given the arguments from LWORK to INFO. One
+/// length of -1 suffices for that.
+fn is_query(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
+    arguments.iter().rev().skip(1).any(|it| point.is_integer(it) && point.integer(it).as_constant() == Some(-1))
+}
+
 impl ObligationCollector {
     /// Adds the obligations on buffer sizes for a call of MPI, BLAS or LAPACK. The project may contain the library.
     pub(super) fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
@@ -84,7 +91,8 @@ impl ObligationCollector {
         }
         let arguments: Vec<&Expression> =
             call.site.arguments.iter().map_while(|argument| argument.expression()).collect();
-        let work = work_array(name, arguments.len()).filter(|_| !is_empty_problem(point, &arguments));
+        let work = work_array(name, arguments.len())
+            .filter(|&(_, lwork, _)| !is_empty_problem(point, &arguments) && !is_query(point, &arguments[lwork..]));
         for &buffer in buffers(name).iter().chain(&work) {
             self.buffer(point, name, &arguments, buffer);
         }
@@ -141,15 +149,9 @@ fn is_complex(type_: SymbolType) -> bool {
 
 /// Returns whether one value of a predefined MPI datatype is at least as large as one buffer element of type `element`.
 fn is_whole_elements(datatype: &str, element: SymbolType) -> bool {
-    let (has_type, bytes) = match datatype {
-        "mpi_real" | "mpi_real4" => (element.is_real(), 4),
-        "mpi_double_precision" | "mpi_real8" => (element.is_real(), 8),
-        "mpi_integer" | "mpi_integer4" => (element.is_integer(), 4),
-        "mpi_integer8" => (element.is_integer(), 8),
-        "mpi_logical" => (element.base == BaseType::Logical, 4),
-        "mpi_complex" | "mpi_complex8" => (is_complex(element), 8),
-        "mpi_double_complex" | "mpi_complex16" => (is_complex(element), 16),
-        _ => return false,
-    };
-    has_type && element.bytes().is_some_and(|own| own <= bytes)
+    MPI_DATATYPES.iter().filter(|(name, ..)| *name == datatype).any(|&(_, base, kind)| {
+        let value = SymbolType { kind: Some(kind), ..SymbolType::plain(base) };
+        let class = |type_: SymbolType| (type_.is_integer(), type_.is_real(), is_complex(type_));
+        class(element) == class(value) && element.bytes().zip(value.bytes()).is_some_and(|(own, sent)| own <= sent)
+    })
 }

@@ -21,7 +21,11 @@ pub(crate) enum ItemType {
 impl ItemType {
     /// Returns the type of an expression, if it is intrinsic and no missing declaration may change it.
     fn declared(ItemReader { tree, names, statement }: ItemReader<'_>, item: &Expression) -> Option<Self> {
-        match (StatementTypes { tree, resolved: names, statement }).type_of(item)?.base {
+        Self::new(StatementTypes { tree, resolved: names, statement }.type_of(item)?.base)
+    }
+
+    pub(crate) fn new(base: BaseType) -> Option<Self> {
+        match base {
             BaseType::Integer => Some(Self::Integer),
             BaseType::Real | BaseType::DoublePrecision => Some(Self::Real),
             BaseType::Complex | BaseType::DoubleComplex => Some(Self::Complex),

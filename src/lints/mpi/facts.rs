@@ -10,12 +10,12 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{HiddenText, namelist_members, namelist_read};
-use camfort_syntax::IoOperation::{Print, Write};
+use camfort_syntax::IoOperation::{Flush, Print, Write};
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
-    DoControl, DummyArgument, Expression, ExpressionKind, Name, Reference, StatementId, StatementKind, UnitKind,
-    construct_part, intrinsics,
+    DoControl, DummyArgument, Expression, ExpressionKind, LiteralKind, Name, Reference, StatementId, StatementKind,
+    UnitKind, construct_part, intrinsics,
 };
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -27,6 +27,8 @@ use super::ranks::{is_named_like_rank, selectors, walk_guards};
 const MAX_CONTROLLED: usize = 24;
 /// Parts of the usual names for a procedure that stops the program.
 const STOP_STEMS: [&str; 5] = ["abort", "endrun", "stop", "fatal", "error"];
+/// The procedure that gives the rank. A flag that only one rank sets [holds](Role::Holds) its key.
+pub(super) const RANK_INQUIRY: &str = "mpi_comm_rank";
 
 /// A hash that identifies a variable, a procedure or a keyword in the whole program.
 pub(super) type Key = u64;
@@ -213,6 +215,9 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
                 members,
             });
         }
+        if let Some(flag) = reader.raised_flag(id).filter(|_| reader.root_only[id]) {
+            facts.roles.insert((flag, Role::Holds(key(RANK_INQUIRY))), id.index());
+        }
         reader.statement(id, facts);
     }
     units.push(reader.declarations());
@@ -240,6 +245,14 @@ impl FactReader<'_> {
             facts.roles.extend(value.map(|value| ((self.keys.symbol(id), Role::Holds(value)), 0)));
         }
         facts
+    }
+
+    /// Returns the variable that a statement sets to `.true.`.
+    fn raised_flag(&self, id: StatementId) -> Option<Key> {
+        let kind = self.view.tree().statements[id].kind.executed();
+        let StatementKind::Assignment { target, value } = kind else { return None };
+        let is_true = matches!(&value.kind, ExpressionKind::Literal(it) if it.kind == LiteralKind::Logical(true));
+        self.keys.name(id, target.as_name().filter(|_| is_true)?.name)
     }
 
     fn statement(&self, id: StatementId, facts: &mut ProcedureFacts) {
@@ -345,7 +358,7 @@ impl FactReader<'_> {
                 StatementKind::Call { procedure } if stops(procedure.parts[0].name.name) => {}
                 StatementKind::Assignment { target, .. } => targets.push(local(target)?),
                 StatementKind::Exit(None) if search.is_some() => {}
-                StatementKind::InputOutput(transfer) if matches!(transfer.operation, Write | Print) => {}
+                StatementKind::InputOutput(transfer) if matches!(transfer.operation, Write | Print | Flush) => {}
                 StatementKind::Stop { .. } | StatementKind::Do { .. } | construct_part!() => {}
                 _ => return None,
             }

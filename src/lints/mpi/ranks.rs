@@ -3,9 +3,11 @@
 use std::ops::Range;
 
 use camfort_syntax::BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Or};
-use camfort_syntax::StatementKind::{Cycle, ElseIf, Exit, GoTo, If, IfThen, Return};
+use camfort_syntax::StatementKind::{Case, Cycle, ElseIf, Exit, GoTo, If, IfThen, Return, SelectCase, Stop};
 use camfort_syntax::forms::{Shifted, as_reference, unparenthesised};
-use camfort_syntax::{ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator};
+use camfort_syntax::{
+    CaseRange, Construct, ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator,
+};
 use rustc_hash::FxHashMap;
 
 /// Parts of the usual names for a rank, and for a flag that is true on one rank.
@@ -24,25 +26,34 @@ pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
 }
 
 /// Visits each condition's [`selectors`], with its statement and the statements that only one rank executes if the
-/// selector is a rank. A one-line IF counts as its action.
+/// selector is a rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
 pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
     let statements = || tree.statements.iter_enumerated();
     let labels = FxHashMap::from_iter(statements().filter_map(|(id, it)| Some(((tree.unit_of[id], it.label?), id))));
     #[expect(clippy::wildcard_enum_match_arm, reason = "other statements do not jump")]
     let destination = |jump: StatementId| match tree.statements[jump].kind.executed() {
         GoTo(label) => labels.get(&(tree.unit_of[jump], *label)).copied(),
-        Return(_) => tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last)),
+        Return(_) | Stop { .. } => {
+            tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
+        }
         Cycle(_) | Exit(_) => std::iter::successors(tree.construct_of[jump], |&it| tree.constructs[it].parent)
             .find_map(|it| (tree.constructs[it].kind == ConstructKind::Do).then_some(tree.constructs[it].last)),
         _ => None,
     };
     for (id, statement) in statements() {
+        let block = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
+        if let (Case { ranges, .. }, Some(block)) = (&statement.kind, block)
+            && let [CaseRange::Value(_)] = ranges[..]
+            && let Some(SelectCase(selector)) = block.headers.first().map(|&it| &tree.statements[it].kind)
+        {
+            visit(unparenthesised(selector), id, id..branch_end(block, id));
+        }
         let (condition, next, end) = if let If { condition, .. } = &statement.kind {
             (condition, id + 1, destination(id).unwrap_or(id))
         } else if let IfThen(condition) | ElseIf(condition, _) = &statement.kind
-            && let Some(block) = tree.construct_of[id].map(|construct| &tree.constructs[construct])
+            && let Some(block) = block
         {
-            let next = *block.headers.get(block.headers.partition_point(|&it| it <= id)).unwrap_or(&block.last);
+            let next = branch_end(block, id);
             let always_jumps = next > id && tree.statements[next - 1].kind.action().is_none();
             (condition, next, always_jumps.then(|| destination(next - 1)).flatten().unwrap_or(id).max(block.last))
         } else {
@@ -52,6 +63,11 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
         }
     }
+}
+
+/// Returns the statement after the branch that `header` begins.
+fn branch_end(block: &Construct, header: StatementId) -> StatementId {
+    *block.headers.get(block.headers.partition_point(|&it| it <= header)).unwrap_or(&block.last)
 }
 
 /// Returns the operands that, if one is a rank or a flag for a rank, give a condition this outcome on only one rank.

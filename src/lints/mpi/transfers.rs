@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use camfort_semantics::names::external::MPI_DATATYPES;
 use rustc_hash::FxHashMap;
 
 use super::facts::{Call, Key, ProcedureFacts, key};
-use crate::formats::items::ItemType::{self, Character, Complex, Integer, Logical, Real};
+use crate::formats::items::ItemType;
 
 /// The maximum number of wrappers around an MPI call, and of copies of a datatype, that are followed.
 const MAX_DEPTH: usize = 4;
@@ -31,16 +32,11 @@ const SIGNATURES: &[(&str, &str)] = &[
 /// A predefined datatype: its name, its type, and the bytes in one number, or in one part of a complex number.
 pub(super) type Datatype = (&'static str, ItemType, i64);
 
-#[rustfmt::skip]
-const DATATYPES: &[Datatype] = &[
-    ("mpi_integer", Integer, 4), ("mpi_integer2", Integer, 2), ("mpi_integer4", Integer, 4), ("mpi_int", Integer, 4),
-    ("mpi_integer8", Integer, 8), ("mpi_2integer", Integer, 4), ("mpi_logical", Logical, 4), ("mpi_real", Real, 4),
-    ("mpi_real4", Real, 4), ("mpi_real8", Real, 8), ("mpi_real16", Real, 16), ("mpi_double_precision", Real, 8),
-    ("mpi_float", Real, 4), ("mpi_double", Real, 8), ("mpi_2real", Real, 4), ("mpi_2double_precision", Real, 8),
-    ("mpi_complex", Complex, 4), ("mpi_complex8", Complex, 4), ("mpi_complex16", Complex, 8),
-    ("mpi_double_complex", Complex, 8), ("mpi_character", Character, 1), ("mpi_char", Character, 1),
-    ("mpi_byte", Character, 1),
-];
+/// Returns the predefined datatype that a key stands for.
+fn predefined(name: Key) -> Option<Datatype> {
+    let &(text, base, bytes) = MPI_DATATYPES.iter().find(|(text, ..)| key(text) == name)?;
+    Some((text, ItemType::new(base)?, bytes))
+}
 
 /// The source of an argument of an MPI call, as the caller of a procedure sees it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -169,7 +165,6 @@ impl Transfers {
         let (mut found, mut names) = (Vec::new(), BTreeSet::from([name]));
         for _ in 0..MAX_DEPTH {
             for name in std::mem::take(&mut names) {
-                let predefined = |name: Key| DATATYPES.iter().copied().find(|(text, ..)| key(text) == name);
                 let values = self.values.get(&name);
                 if let Some(own) = predefined(name) {
                     // A program may redefine MPI_REAL as another datatype.

@@ -5,6 +5,20 @@
 
 use camfort_syntax::intrinsics::{MPI, NETCDF, OPENMP};
 
+use super::BaseType::{self, Character, Complex, Integer, Logical, Real};
+
+/// The predefined datatypes of MPI: the name, the type, and the bytes in one number or one part of a complex number.
+#[rustfmt::skip]
+pub const MPI_DATATYPES: &[(&str, BaseType, i64)] = &[
+    ("mpi_integer", Integer, 4), ("mpi_integer2", Integer, 2), ("mpi_integer4", Integer, 4), ("mpi_int", Integer, 4),
+    ("mpi_integer8", Integer, 8), ("mpi_2integer", Integer, 4), ("mpi_logical", Logical, 4), ("mpi_real", Real, 4),
+    ("mpi_real4", Real, 4), ("mpi_real8", Real, 8), ("mpi_real16", Real, 16), ("mpi_double_precision", Real, 8),
+    ("mpi_float", Real, 4), ("mpi_double", Real, 8), ("mpi_2real", Real, 4), ("mpi_2double_precision", Real, 8),
+    ("mpi_complex", Complex, 4), ("mpi_complex8", Complex, 4), ("mpi_complex16", Complex, 8),
+    ("mpi_double_complex", Complex, 8), ("mpi_character", Character, 1), ("mpi_char", Character, 1),
+    ("mpi_byte", Character, 1),
+];
+
 /// A known module or include file that comes from the compiler or a library.
 #[derive(Debug, PartialEq, Eq)]
 pub struct External {
