@@ -42,10 +42,10 @@ derived_choices!(AnalysedBranches, FormArgument, MarkerArgument, Stops);
 
 /// Implements [`Choice`] for library types, given the name and the help text of each value.
 macro_rules! choices {
-    ($($type:ident { $($(#[$condition:meta])? $value:ident = $name:literal: $help:literal,)* })*) => {$(
+    ($($type:ident { $($value:ident = $name:literal: $help:literal,)* })*) => {$(
         impl Choice for $type {
             fn choices() -> Vec<(Self, PossibleValue)> {
-                vec![$($(#[$condition])? ($type::$value, PossibleValue::new($name).help($help))),*]
+                vec![$(($type::$value, PossibleValue::new($name).help($help))),*]
             }
         }
     )*};
@@ -70,8 +70,6 @@ choices! {
         Csv = "csv": "The tables as CSV",
         Html = "html": "One self-contained page for a browser",
         Rows = "rows": "CSV, one row per array computation",
-        #[cfg(feature = "parquet")]
-        Parquet = "parquet": "Parquet, one row per array computation",
     }
     Level {
         Off = "off": "Do not report the findings",

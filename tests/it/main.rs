@@ -61,8 +61,6 @@ mod shapes_slips;
 mod since;
 mod survey_command;
 mod survey_fixtures;
-#[cfg(feature = "parquet")]
-mod survey_parquet;
 mod syntax_faults;
 mod twins;
 mod untrusted;

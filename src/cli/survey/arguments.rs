@@ -77,7 +77,7 @@ pub(crate) struct MergeArguments {
 #[command(next_help_heading = "Output")]
 pub(crate) struct SurveyOutput {
     /// Set the output format: tables as text, JSON, CSV or an HTML page with charts; or `rows` for one CSV line per
-    /// array computation (`parquet` writes the rows as Apache Parquet, in builds with the feature `parquet`)
+    /// array computation
     #[arg(
         long,
         value_parser = SurveyFormat::parser(),

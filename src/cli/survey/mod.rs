@@ -5,7 +5,7 @@
 
 pub(super) mod arguments;
 
-use std::io::{self, BufWriter};
+use std::io::{self};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -30,9 +30,7 @@ use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::edit::NewFile;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
-#[cfg(feature = "parquet")]
-use camfort_stencil::survey::render::parquet::ParquetRows;
-use camfort_stencil::survey::render::rows::{CsvRows, Rows};
+use camfort_stencil::survey::render::rows::CsvRows;
 use camfort_stencil::survey::render::{Heading, LevelOfDetail, render};
 use camfort_stencil::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 
@@ -80,7 +78,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     }
     run.progress.finish();
     if let Some(rows) = &mut run.rows {
-        rows.finish().context("the rows could not be written")?;
+        rows.flush().context("the rows could not be written")?;
         run.rows = None;
         row_file.map_or(Ok(()), NewFile::finish).context("the rows could not be written")?;
     }
@@ -118,25 +116,16 @@ fn row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
 }
 
 /// Returns the destination of the per-computation rows, if they are requested.
-fn rows(
-    output: &SurveyOutput,
-    file: Option<&NewFile>,
-    has_partial: bool,
-) -> anyhow::Result<Option<Box<dyn Rows + Send>>> {
+fn rows(output: &SurveyOutput, file: Option<&NewFile>, has_partial: bool) -> anyhow::Result<Option<CsvRows>> {
     if !output.format.is_rows() {
         return Ok(None);
     }
     if has_partial {
         bail!("--partial stores only counts, so it cannot produce rows");
     }
-    let file = file.map(NewFile::handle).transpose()?;
-    Ok(Some(match (output.format, file) {
-        #[cfg(feature = "parquet")]
-        (SurveyFormat::Parquet, Some(file)) => Box::new(ParquetRows::new(BufWriter::new(file))?),
-        #[cfg(feature = "parquet")]
-        (SurveyFormat::Parquet, None) => bail!("--format parquet needs --output FILE"),
-        (_, Some(file)) => Box::new(CsvRows::new(BufWriter::new(file))?),
-        (_, None) => Box::new(CsvRows::new(BufWriter::new(EscapingWriter::new(io::stdout())))?),
+    Ok(Some(match file {
+        Some(file) => CsvRows::new(file.handle()?)?,
+        None => CsvRows::new(EscapingWriter::new(io::stdout()))?,
     }))
 }
 
@@ -210,7 +199,7 @@ struct SurveyRun {
     analysis: SurveyOptions,
     driver: Driver,
     share: Option<Share>,
-    rows: Option<Box<dyn Rows + Send>>,
+    rows: Option<CsvRows>,
     /// Whether the individual computations are needed, to write one row for each or to list their locations. Otherwise
     /// only their counts are kept.
     keeps: bool,

@@ -9,8 +9,6 @@ pub mod full;
 pub mod html;
 pub mod json;
 mod outline;
-#[cfg(feature = "parquet")]
-pub mod parquet;
 mod picture;
 pub mod rows;
 pub mod tables;
@@ -29,15 +27,13 @@ pub enum SurveyFormat {
     Csv,
     Html,
     Rows,
-    #[cfg(feature = "parquet")]
-    Parquet,
 }
 
 impl SurveyFormat {
     /// Returns whether the format has one row per computation instead of tables. Partial result files do not store
     /// these rows.
     pub fn is_rows(self) -> bool {
-        !matches!(self, SurveyFormat::Full | SurveyFormat::Json | SurveyFormat::Csv | SurveyFormat::Html)
+        self == SurveyFormat::Rows
     }
 }
 
@@ -55,6 +51,6 @@ pub fn render(
         SurveyFormat::Json => json::render(study),
         SurveyFormat::Csv => csv::render(study),
         SurveyFormat::Html => html::render(study, heading, places),
-        _ => String::new(),
+        SurveyFormat::Rows => String::new(),
     }
 }
