@@ -1,5 +1,5 @@
 //! Measures the specifications checked per second in generated code bases of increasing size. The time for each
-//! specification must stay constant. Run it with `cargo bench --bench check`.
+//! specification must stay constant. Run it with `cargo bench -p camfort-benches --bench check`.
 
 use std::fmt::Write;
 use std::hint::black_box;
@@ -7,14 +7,14 @@ use std::path::Path;
 
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_rs::cli::Allocator;
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::{Check, CheckOptions, StencilOptions};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_main};
+use mimalloc::MiMalloc;
 
 /// The same allocator as in the program.
 #[global_allocator]
-static ALLOCATOR: Allocator = Allocator;
+static ALLOCATOR: MiMalloc = MiMalloc;
 
 /// The number of specifications in one file.
 const PER_FILE: usize = 500;

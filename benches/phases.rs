@@ -1,4 +1,4 @@
-//! Measures each phase of the analysis in bytes of source per second. Run it with `cargo bench`.
+//! Measures each phase of the analysis in bytes of source per second. Run it with `cargo bench -p camfort-benches`.
 //!
 //! The inputs are the programs in `corpus/examples` and the inference fixtures, separately for free and fixed form.
 //! They are repeated to about one megabyte. Prescanning and parsing read them as one file. Later phases read them file
@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_rs::cli::Allocator;
 use camfort_semantics::flow::{own_statements, unit_flow};
 use camfort_semantics::names::{self, ModuleIndex};
 use camfort_semantics::procedures::effects;
@@ -18,17 +17,18 @@ use camfort_source::prescan::{FormChoice, PrescanOptions, prescan};
 use camfort_stencil::{Infer, InferOptions, computations};
 use camfort_syntax::nesting;
 use criterion::{Criterion, Throughput, criterion_main};
+use mimalloc::MiMalloc;
 
 /// The same allocator as in the program.
 #[global_allocator]
-static ALLOCATOR: Allocator = Allocator;
+static ALLOCATOR: MiMalloc = MiMalloc;
 
 /// The approximate size of each input, in bytes.
 const SIZE: usize = 1 << 20;
 
 /// Returns the paths and contents of the input files with one extension.
 fn files(extension: &str) -> Vec<(PathBuf, Vec<u8>)> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
     let mut paths: Vec<PathBuf> = ["corpus/examples", "tests/fixtures/infer"]
         .iter()
         .flat_map(|folder| std::fs::read_dir(root.join(folder)).expect("the folder is part of the repository"))

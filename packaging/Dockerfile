@@ -3,7 +3,7 @@
 FROM rust:1.95-bookworm AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends libz3-dev pkg-config g++
 COPY . /camfort-rs
-RUN cargo install --locked --profile dist --path /camfort-rs --root /installed
+RUN cargo install --locked --path /camfort-rs --root /installed
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends git libz3-4 && rm -rf /var/lib/apt/lists/*

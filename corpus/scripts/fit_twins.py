@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fit the weights of the T rules, and print the rows of the table in src/lints/twins/weights.rs. Needs NumPy.
+"""Fit the weights of the T rules, and print the rows of the table in src/lint_rules/twins/weights.rs. Needs NumPy.
 
 With CAMFORT_LOG=trace, `lint` logs each suspicion with its clues, and each token that follows its twin. The tool learns
 to separate two sets of suspicions in the training codes of corpus/twin_sources.tsv:
@@ -34,7 +34,7 @@ import history
 import inject
 
 CORPUS = Path(__file__).resolve().parents[1]
-TWINS = CORPUS.parent / "src/lints/twins"
+TWINS = CORPUS.parent / "src/lint_rules/twins"
 
 CLUES = re.findall(r"^    (\w+),$", (TWINS / "clue.rs").read_text().split("CLUE_COUNT")[0], re.M)
 WARNING_POINTS = int(re.search(r"const WARNING_POINTS: i32 = (\d+)", (TWINS / "verdict.rs").read_text())[1])

@@ -8,9 +8,9 @@ use std::path::Path;
 
 use camfort_diagnostics::Levels;
 use camfort_inputs::{DataPath, InputOptions, Inputs, check, plan_text};
-use camfort_lints::Family;
-use camfort_lints::context::FileContext;
-use camfort_lints::parallel::Parallel;
+use camfort_lint_rules::Family;
+use camfort_lint_rules::context::FileContext;
+use camfort_lint_rules::parallel::Parallel;
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_requires::{RequireOptions, Requires};

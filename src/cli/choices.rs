@@ -3,7 +3,7 @@
 use camfort_diagnostics::{Format, Level};
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::check::Require;
-use camfort_stencil::survey::render::SurveyFormat;
+use camfort_survey::render::SurveyFormat;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 

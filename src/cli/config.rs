@@ -37,7 +37,7 @@ pub(super) type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>
 /// The contents of a configuration file. Paths and globs are relative to its directory.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(title = "camfort.toml"))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema), schemars(title = "camfort.toml"))]
 pub(super) struct Config {
     /// The source form; `auto` detects it from the extension and the contents.
     pub form: Option<Located<EnumValue<FormArgument>>>,
@@ -63,7 +63,7 @@ pub(super) struct Config {
     /// The file of known findings, which are not reported, or `none`. `--write-baseline` writes it.
     pub baseline: Option<Located<PathBuf>>,
     /// The severity of rules, by code or name.
-    #[cfg_attr(test, schemars(schema_with = "super::config_tests::rules_schema"))]
+    #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
     /// The computations for which `check` requires a specification.
     pub require: Option<Located<EnumValue<Require>>>,
@@ -82,7 +82,10 @@ pub(super) struct Config {
     /// The maximum length of a comment line that `infer` inserts. By default, lines are not wrapped.
     pub line_length: Option<Located<NonZeroUsize>>,
     /// The URL of a rule's documentation, with `{code}` as a placeholder. Terminals show rule codes as links to it.
-    #[cfg_attr(test, schemars(with = "Option<String>", regex(pattern = r"^(https?|file)://[!-~]*\{code\}[!-~]*$")))]
+    #[cfg_attr(
+        all(test, feature = "schema"),
+        schemars(with = "Option<String>", regex(pattern = r"^(https?|file)://[!-~]*\{code\}[!-~]*$"))
+    )]
     pub rule_url: Option<Located<RuleUrl>>,
     /// The output format.
     pub format: Option<Located<EnumValue<Format>>>,
@@ -107,7 +110,7 @@ pub(super) type DataTable = BTreeMap<Located<String>, Located<PathBuf>>;
 /// The statements that end the program with a failure.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 pub(super) struct RequiresTable {
     /// Procedures that end the program: a name, or a name with the argument value that makes the call fatal, such as
     /// `mom_error(level = FATAL)`.
@@ -126,7 +129,7 @@ impl RequiresTable {
 /// Facts about sizes, for example those that a library outside the project provides.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 pub(super) struct FactsTable {
     /// Linear comparisons of integers that hold on entry to every procedure, such as `g%ied == g%iec + halo`.
     #[serde(deserialize_with = "list")]
@@ -136,7 +139,7 @@ pub(super) struct FactsTable {
 /// Settings for the files that match a glob.
 #[derive(Deserialize, Debug)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 pub(super) struct FilesTable {
     /// The files to match: a file name at any depth, or a path if the glob contains a slash.
     pub glob: Located<String>,
@@ -152,7 +155,7 @@ pub(super) struct FilesTable {
     pub define: Option<Located<Vec<String>>>,
     /// The severity of rules in these files, by code or name.
     #[serde(default)]
-    #[cfg_attr(test, schemars(schema_with = "super::config_tests::rules_schema"))]
+    #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
     /// A command that preprocesses these files. It reads standard input and writes to standard output, with line
     /// markers. It runs only with `--allow-commands`, or if the configuration file is passed to `--config`.

@@ -187,3 +187,16 @@ impl TryFrom<String> for RuleUrl {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::hint;
+
+    #[test]
+    fn the_nearest_word_is_named_if_there_is_one() {
+        let known = ["form", "format", "fixed-line-length"];
+        assert_eq!(hint("fxied-line-lenght", &known), "did you mean 'fixed-line-length'?");
+        assert_eq!(hint("Forn", &known), "did you mean 'form'?");
+        assert_eq!(hint("colour", &known), "expected one of form, format, fixed-line-length");
+    }
+}

@@ -5,8 +5,8 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use anyhow::Context;
-use camfort_lints::ProgramFamily;
-use camfort_lints::axes::{self, Axes};
+use camfort_lint_rules::ProgramFamily;
+use camfort_lint_rules::axes::{self, Axes};
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::discovery::{self, Exclusions};

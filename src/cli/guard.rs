@@ -8,15 +8,15 @@ use anyhow::{Context, bail};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineChange, NewFile, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
+use camfort_guard::base::{self, Base};
+use camfort_guard::{
+    ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Sides, fixes, lock,
+};
 use camfort_project::workspace::discovery::{self, Exclusions};
 use camfort_project::workspace::program::Program;
 use camfort_project::workspace::{Driver, Project, SourceOptions, files};
 use camfort_source::SourceTexts;
 use camfort_stencil::CheckOptions;
-use camfort_stencil::guard::base::{self, Base};
-use camfort_stencil::guard::{
-    self, ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Sides, fixes, lock,
-};
 use clap::Args;
 
 use super::Exit;
@@ -252,13 +252,13 @@ fn examine(driver: &Driver, settings: &Settings, base: &Base, program: &Program,
     };
     let mut sides = with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.sides(base, program));
     let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
-    let outcome = guard::examine(driver, &mut sides, program, options);
+    let outcome = camfort_guard::examine(driver, &mut sides, program, options);
     (sides, outcome)
 }
 
 /// Returns the lines that say what was compared.
 fn closing(comparison: &ProgramComparison, base: &Base, unchanged: usize) -> String {
-    let mut lines = vec![guard::closing(comparison)];
+    let mut lines = vec![camfort_guard::closing(comparison)];
     match unchanged {
         0 => {}
         1 => lines.push("1 file is unchanged and unaffected".to_owned()),

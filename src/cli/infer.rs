@@ -25,7 +25,7 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::{Terminal, confirmed, is_interactive};
-use crate::lint::Reporter;
+use camfort_linter::Reporter;
 
 /// The examples at the end of `camfort-rs infer --help`.
 pub(super) const INFER_EXAMPLES: &str = "\

@@ -16,7 +16,7 @@ use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::lint::{Lint, LintOptions, LintOutcome, compare_twins, flood};
+use camfort_linter::{Lint, LintOptions, LintOutcome, compare_twins, flood};
 
 /// The examples at the end of `camfort-rs lint --help`.
 pub(super) const LINT_EXAMPLES: &str = "\

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::ensure;
 use camfort_diagnostics::{Level, Levels, Rule, paths};
 use camfort_inputs::split;
-use camfort_lints::axes::{StatedAxes, stated_spelling};
+use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{FailureOptions, FatalProcedure};
 use camfort_project::workspace::{
@@ -23,7 +23,7 @@ use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
 use super::flags::Flags;
 use crate::RULES;
-use crate::server::DataSettings;
+use camfort_server::DataSettings;
 
 /// The maximum width of a `key = value` line that counts when the comments of `--show-settings` are aligned.
 const WIDEST: usize = 60;

@@ -55,7 +55,7 @@ mod unix {
     use signal_hook::iterator::Signals;
     use signal_hook::low_level::emulate_default_handler;
 
-    use crate::cli::Exit;
+    use crate::Exit;
     use camfort_diagnostics::edit::remove_temporary_files;
 
     /// Installs the signal handlers. The run continues without them if the system refuses.

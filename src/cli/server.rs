@@ -12,7 +12,7 @@ use super::Exit;
 use super::arguments::{ExcludeArguments, SourceArguments};
 use super::flags::Flags;
 use super::settings::Settings;
-use crate::server::{self, GuardSettings, ServerSettings};
+use camfort_server::{GuardSettings, ServerSettings};
 
 /// Arguments of `server`.
 #[derive(Args, Debug)]
@@ -29,8 +29,8 @@ pub(super) struct ServerArguments {
 /// Serves an editor until it shuts the server down.
 pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let driver = Driver::new(None)?;
-    let (connection, writer) = server::stdio()?;
-    let ended = server::serve(&connection, driver, &|roots| load(arguments, roots));
+    let (connection, writer) = camfort_server::stdio()?;
+    let ended = camfort_server::serve(&connection, driver, &|roots| load(arguments, roots));
     // The writer thread ends when all senders have been dropped.
     drop(connection);
     let written = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
@@ -52,8 +52,8 @@ fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<Server
     let assist =
         AssistOptions { check: settings.check_options(), marker: settings.marker, line_length: settings.line_length };
     let (lint, inputs) = (settings.lint_options(), settings.input_options());
-    let StencilOptions { paper, levels, .. } = settings.stencils;
+    let StencilOptions { paper, rules, levels, .. } = settings.stencils;
     let data = settings.data.clone();
-    let guard = Some(GuardSettings { exclusions, paper, levels });
+    let guard = Some(GuardSettings { exclusions, paper, rules, levels });
     Ok(ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline: settings.baseline })
 }

@@ -10,7 +10,7 @@ use anyhow::Context;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Format, Level};
 use camfort_inputs::InputOptions;
-use camfort_lints::axes::StatedAxes;
+use camfort_lint_rules::axes::StatedAxes;
 use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
 use camfort_project::workspace::discovery::Exclusions;
@@ -28,8 +28,8 @@ use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, select, setting_lines_text, string};
 use super::terminal::Terminal;
 use crate::RULES;
-use crate::lint::LintOptions;
-use crate::server::DataSettings;
+use camfort_linter::LintOptions;
+use camfort_server::DataSettings;
 
 /// The effective settings of a run.
 #[derive(Clone)]

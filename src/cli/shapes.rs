@@ -14,7 +14,7 @@ use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::lint::flood;
+use camfort_linter::flood;
 
 /// The examples at the end of `camfort-rs shapes --help`.
 pub(super) const SHAPES_EXAMPLES: &str = "\

@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
-use schemars::JsonSchema;
-
 /// Returns the schema of a type's serialised form. It allows additional fields, because later versions may add some.
-pub fn schema_of<T: JsonSchema>() -> String {
+#[cfg(feature = "schema")]
+pub fn schema_of<T: schemars::JsonSchema>() -> String {
     let settings = schemars::generate::SchemaSettings::draft2020_12().for_serialize();
     let schema = settings.into_generator().into_root_schema_for::<T>();
     serde_json::to_string_pretty(&schema).expect("a schema is JSON") + "\n"
@@ -18,5 +17,5 @@ pub fn assert_made_from(name: &str, text: &str) {
         std::fs::write(&path, text).expect("docs is writable");
     }
     let written = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(written == text, "docs/{name} is out of date; `UPDATE_DOCS=1 cargo test documented` regenerates it");
+    assert!(written == text, "docs/{name} is out of date; run this test with UPDATE_DOCS=1 to regenerate it");
 }

@@ -24,7 +24,6 @@
 pub mod baseline;
 mod comparison;
 pub mod counts;
-#[cfg(feature = "schema")]
 pub mod documented;
 pub mod edit;
 mod entry;

@@ -8,7 +8,7 @@ use crate::backward::{Formula, FormulaOperator, FormulaSubscript, Kind};
 /// A condition, or an expression inside one. Every node has a `kind`. The text of the whole condition is given
 /// separately.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "camelCase")]
 pub(super) enum ConditionRecord {
     /// An integer, a real number, a logical value, or a string without trailing blanks.
@@ -59,7 +59,7 @@ pub(super) enum ConditionRecord {
 
 /// A subscript.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "camelCase")]
 pub(super) enum SubscriptRecord {
     /// One element, or a vector of subscripts.

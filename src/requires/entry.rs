@@ -109,7 +109,7 @@ const WIDEST: usize = 60;
 
 /// A procedure with its requirements.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct ProcedureRecord<'p> {
     /// The file.
@@ -131,7 +131,7 @@ pub(super) struct ProcedureRecord<'p> {
 
 /// A requirement.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 struct RequirementRecord<'p> {
     /// The condition as Fortran.
@@ -175,7 +175,7 @@ impl<'p> RequirementRecord<'p> {
 
 /// A failure point whose condition could not be computed.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct GivenUpRecord<'p> {
     /// The location of the failure.
     at: PlaceRecord,
@@ -201,7 +201,7 @@ impl<'p> GivenUpRecord<'p> {
 
 /// The statement that makes a requirement approximate.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct CauseRecord {
     /// The statement.
     at: PlaceRecord,
@@ -211,7 +211,7 @@ struct CauseRecord {
 
 /// A position in any file.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct PlaceRecord {
     /// The file.
     path: String,

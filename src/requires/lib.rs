@@ -28,8 +28,8 @@ mod reasons;
 mod requirement_line;
 mod rules;
 mod schema;
-#[cfg(test)]
-mod tests;
+#[cfg(all(test, feature = "schema"))]
+mod schema_tests;
 
 pub use actionable::GlobalInputs;
 pub use analysis::{RequireOptions, Requires, RequiresOutcome};

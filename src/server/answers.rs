@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use camfort_inputs::namelists::Catalogue;
-use camfort_lints::axes::array_axes;
+use camfort_lint_rules::axes::array_axes;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::Files;
 use camfort_stencil::Assist;

@@ -14,7 +14,7 @@ use camfort_diagnostics::baseline::Baseline;
 use camfort_diagnostics::{Finding, paths};
 use camfort_inputs::namelists::Catalogue;
 use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
-use camfort_lints::axes::ProgramAxes;
+use camfort_lint_rules::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::{InputLog, Project, files, findings_in_all_branches};
@@ -30,7 +30,7 @@ use super::lines::PositionMap;
 use super::namelist::NamelistIndex;
 use super::queue::{Job, JobQueue};
 use super::settings::DataSettings;
-use crate::lint::{Lint, LintOptions};
+use camfort_linter::{Lint, LintOptions};
 
 /// The time without a change after which the user is assumed to have stopped typing.
 const IDLE: Duration = Duration::from_millis(400);

@@ -3,12 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
+use camfort_guard::base;
+use camfort_guard::{self as guard, GuardOptions, ProgramRecorder};
 use camfort_project::workspace::{Driver, SourceOptions};
-use camfort_stencil::guard::base;
-use camfort_stencil::guard::{self, GuardOptions, ProgramRecorder};
 
 use super::settings::GuardSettings;
-use crate::RULES;
 
 /// The comparison of a project with an older version of itself.
 pub(super) struct ProjectComparison<'g> {
@@ -30,9 +29,9 @@ impl ProjectComparison<'_> {
     ///
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
-        let GuardSettings { exclusions, paper, levels } = self.settings;
+        let GuardSettings { exclusions, paper, rules, levels } = self.settings;
         let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
-        let guard_options = GuardOptions { paper: *paper, rules: RULES };
+        let guard_options = GuardOptions { paper: *paper, rules: *rules };
         let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
         let mut sides = recorder.sides(&base, &program);
         let comparison = guard::compare(&mut sides.before.snapshot, &mut sides.now.snapshot);

@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::path::Path;
 
 use camfort_diagnostics::Location;
-use camfort_lints::axes::ArrayAxes;
+use camfort_lint_rules::axes::ArrayAxes;
 use camfort_source::LineColumn;
 use camfort_stencil::AssistOutcome;
 use camfort_stencil::assist::{AssistedArray, AssistedComputation};

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use camfort_diagnostics::{Level, Levels};
+use camfort_diagnostics::{Level, Levels, Registry};
 use camfort_inputs::InputOptions;
 use camfort_project::program::FailureOptions;
 use camfort_project::workspace::SourceOptions;
@@ -12,7 +12,7 @@ use camfort_shapes::ShapeOptions;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{AssistOptions, CheckOptions, StencilOptions};
 
-use crate::lint::LintOptions;
+use camfort_linter::LintOptions;
 
 /// The stack size of the analysis threads. Deeply nested expressions are parsed recursively.
 pub(super) const STACK_BYTES: usize = 64 << 20;
@@ -56,6 +56,8 @@ pub struct GuardSettings {
     pub exclusions: Exclusions,
     /// Whether to infer specifications as the original CamFort tool and its paper do.
     pub paper: bool,
+    /// The rules that `allow` comments may name.
+    pub rules: Registry,
     /// The severities of rules.
     pub levels: Levels,
 }

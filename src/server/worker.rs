@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
-use camfort_lints::FILE_FAMILIES;
+use camfort_lint_rules::FILE_FAMILIES;
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::{Driver, InputLog, ModuleSearch, Project, ResultCache, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
@@ -26,7 +26,7 @@ use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
-use crate::lint::{LintOptions, Reporter};
+use camfort_linter::{LintOptions, Reporter};
 
 /// The maximum number of jobs that the worker runs before it starts a new analysis session. The limit bounds the growth
 /// of the solver's cache.

@@ -32,13 +32,13 @@ mod provenance;
 mod reasons;
 mod rules;
 mod schedule;
+#[cfg(all(test, feature = "schema"))]
+mod schema_tests;
 mod statement;
 mod storage;
 mod subscript;
 mod substring;
 mod summary;
-#[cfg(test)]
-mod tests;
 mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};

@@ -151,7 +151,7 @@ fn source_of_undecided(one: &UndecidedStatement, rule: &Rule) -> String {
 
 /// A procedure in the JSON output.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(super) struct ShapesProcedureRecord<'p> {
     /// The name of the unit, qualified by its hosts: `module::procedure`.
     procedure: &'p str,
@@ -167,7 +167,7 @@ pub(super) struct ShapesProcedureRecord<'p> {
 
 /// An undecided check in the JSON output.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct UndecidedRecord<'p> {
     /// The condition, in the procedure's own names.
     text: &'p str,
@@ -181,7 +181,7 @@ struct UndecidedRecord<'p> {
 
 /// A precondition in the JSON output.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 struct AssumptionRecord<'p> {
     /// The condition, in the procedure's own names.
     text: &'p str,

@@ -8,7 +8,7 @@ use super::computations::{ConstantNames, Offsets};
 /// A subscript relative to the left side. It is an offset from the expected variable, from another variable of the left
 /// side, or from a variable that is not on the left side. It may also be a fixed index, or `null` for any index.
 #[derive(Clone, PartialEq, Eq, Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum IndexRecord {
     /// An offset from the variable that is expected there.
@@ -25,7 +25,7 @@ pub enum IndexRecord {
 
 /// A fixed index: its value, the name of a constant, or `null` if it is unknown.
 #[derive(Clone, PartialEq, Eq, Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum FixedRecord {
     /// The index's value.
@@ -39,7 +39,7 @@ pub enum FixedRecord {
 /// A range in one dimension of a region: `[lowest, highest, contains zero]` of offsets from the variable that is
 /// expected there; the same from another variable; a fixed index; or `null`, every index.
 #[derive(Clone, PartialEq, Eq, Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub(super) enum RangeRecord {
     /// Offsets from the variable that is expected there.

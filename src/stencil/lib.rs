@@ -2,8 +2,8 @@
 //! checked.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Read [`spec`] (the language),
-//! [`computations`] (the reads of each statement), [`infer`] and [`check`], in that order. Two more commands build on
-//! them: [`guard`] compares two versions of a program, and [`survey`] counts the kinds of computations.
+//! [`computations`] (the reads of each statement), [`infer`] and [`check`], in that order. The crates
+//! `camfort-guard` and `camfort-survey` build on them.
 //!
 //! The two analyses, [`Infer`] and [`Check`], use each other. `infer` inserts nothing where an existing specification
 //! is wrong, and `check` replaces a wrong specification with the inferred one.
@@ -23,13 +23,6 @@
 //!   same replacement for the whole comment, so any subset of the fixes can be applied.
 //! - *Insertion only adds comment lines.* All other bytes stay as they are. The edited text is parsed again, and is
 //!   written only if it has the same statements.
-//! - *`guard` compares text first.* A subscript is represented as a sum of terms plus a constant, so the effect of a
-//!   layout change on it can be computed arithmetically. This also works where there are no specifications: outside
-//!   loops, in input and output, and in arguments. Specifications decide only the remaining cases. A lock file
-//!   therefore needs only text, and gives the same results as the sources.
-//! - *A survey consists of exact integer counts*, which add up across files, packages and machines. Percentages, groups
-//!   and rankings are computed only when the tables are printed. Each package is analysed separately, so splitting a
-//!   survey does not change its result.
 
 pub mod assist;
 pub mod attach;
@@ -37,14 +30,12 @@ pub mod check;
 pub mod computations;
 mod counts;
 mod file;
-pub mod guard;
 mod index_record;
 pub mod infer;
 pub mod rules;
+#[cfg(all(test, feature = "schema"))]
+mod schema_tests;
 pub mod spec;
-pub mod survey;
-#[cfg(test)]
-mod tests;
 #[cfg(test)]
 #[path = "../../tests/common/timeout.rs"]
 mod timeout;

@@ -31,17 +31,17 @@ fn unasserted_reasons() -> Result<(), Failed> {
     let families = [
         ("", Harmless::IDENTIFIERS),
         ("A", camfort_shapes::REASONS),
-        ("C", camfort_lints::calls::REASONS),
+        ("C", camfort_lint_rules::calls::REASONS),
         ("C", camfort_diagnostics::LevelReason::IDENTIFIERS),
         ("I", camfort_inputs::REASONS),
-        ("L", camfort_lints::loops::REASONS),
-        ("M", camfort_lints::mpi::REASONS),
-        ("C", camfort_lints::formats::REASONS),
-        ("P", camfort_lints::parallel::REASONS),
+        ("L", camfort_lint_rules::loops::REASONS),
+        ("M", camfort_lint_rules::mpi::REASONS),
+        ("C", camfort_lint_rules::formats::REASONS),
+        ("P", camfort_lint_rules::parallel::REASONS),
         ("R", camfort_requires::REASONS),
-        ("T", camfort_lints::twins::REASONS),
-        ("U", camfort_lints::undefined::REASONS),
-        ("X", camfort_lints::axes::REASONS),
+        ("T", camfort_lint_rules::twins::REASONS),
+        ("U", camfort_lint_rules::undefined::REASONS),
+        ("X", camfort_lint_rules::axes::REASONS),
     ];
     let mut all = Case::default();
     cases().iter().flat_map(|case| read_files(case)).for_each(|(name, text)| all.read(&name, &text));

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use camfort_lints::ProgramFamily;
-use camfort_lints::axes::{self, Axes};
+use camfort_lint_rules::ProgramFamily;
+use camfort_lint_rules::axes::{self, Axes};
 use camfort_project::workspace::{Project, SourceOptions};
 
 use crate::common::Folder;

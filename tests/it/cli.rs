@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::io::Read;
-use std::path::Path;
 use std::process::Stdio;
 
 use camfort_diagnostics::Example;
@@ -342,6 +341,7 @@ fn colours_come_when_asked_for_and_never_into_a_pipe() {
     assert!(folder.run(&["infer", "--report", "--color", "always", "a.f90"]).output.contains("\x1b[1m"));
 }
 
+#[cfg(feature = "schema")]
 #[test]
 fn json_is_as_its_schema_says() {
     let folder = Folder::with(&[
@@ -350,8 +350,7 @@ fn json_is_as_its_schema_says() {
         ("c.f90", "x = +*\nend\n"),
         ("d.f90", &KERNEL.replace("a(i-1)", "a(2*i)")),
     ]);
-    let schema =
-        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schemas/infer.schema.json")).unwrap();
+    let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
     let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
     let ran = folder.run(&["infer", "--report", "--format", "json", ".", "none.f90"]);
     let document: serde_json::Value = serde_json::from_str(&ran.output).unwrap();
@@ -368,10 +367,10 @@ fn json_is_as_its_schema_says() {
     assert_eq!(ran.status, 2);
 }
 
+#[cfg(feature = "schema")]
 #[test]
 fn the_schema_rejects_invalid_input() {
-    let schema =
-        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schemas/infer.schema.json")).unwrap();
+    let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
     let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
     let file = serde_json::json!({"path": "a.f90", "form": "round", "statements": 1, "notUnderstood": []});
     let document = serde_json::json!({"version": 1, "files": [file], "computations": [], "findings": []});

@@ -150,6 +150,7 @@ fn the_formats_for_programs_hold_the_findings() {
     }
 }
 
+#[cfg(feature = "schema")]
 #[test]
 fn the_document_names_arrays_and_classes_of_uses_as_its_schema_says() {
     let folder = repository();

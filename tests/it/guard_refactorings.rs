@@ -10,11 +10,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use camfort_guard::{Guard, GuardOptions, Snapshot, UseClass, compare};
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions, parse};
 use camfort_semantics::names::{self, PartClass, Resolved, ScopeKind, SymbolId};
 use camfort_source::Span;
-use camfort_stencil::guard::{Guard, GuardOptions, Snapshot, UseClass, compare};
 use camfort_syntax::print::unparse;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::*;

@@ -10,8 +10,17 @@ use std::path::Path;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-const FOLDERS: [&str; 7] =
-    ["src/project/program", "src/stencil", "src/shapes", "src/requires", "src/inputs", "src/lints", "src/lint"];
+const FOLDERS: [&str; 9] = [
+    "src/project/program",
+    "src/stencil",
+    "src/guard",
+    "src/survey",
+    "src/shapes",
+    "src/requires",
+    "src/inputs",
+    "src/lint_rules",
+    "src/linter",
+];
 
 fn is_block(token: &TokenTree) -> bool {
     matches!(token, TokenTree::Group(group) if group.delimiter() == Delimiter::Brace)

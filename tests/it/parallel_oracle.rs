@@ -8,9 +8,9 @@ use std::collections::HashSet;
 use std::path::Path;
 
 use camfort_diagnostics::Finding;
-use camfort_lints::Family;
-use camfort_lints::context::FileContext;
-use camfort_lints::parallel::Parallel;
+use camfort_lint_rules::Family;
+use camfort_lint_rules::context::FileContext;
+use camfort_lint_rules::parallel::Parallel;
 use camfort_project::workspace::{Project, SourceOptions};
 use regex::Regex;
 

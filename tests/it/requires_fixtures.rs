@@ -122,6 +122,7 @@ fn findings_are_those_that_the_sources_expect() {
     }
 }
 
+#[cfg(feature = "schema")]
 #[test]
 fn schemas_are_valid_and_judge_the_valuations() {
     let mut tried = 0;

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use camfort_diagnostics::edit;
-use camfort_lints::Family;
-use camfort_lints::context::FileContext;
-use camfort_lints::parallel::Parallel;
+use camfort_lint_rules::Family;
+use camfort_lint_rules::context::FileContext;
+use camfort_lint_rules::parallel::Parallel;
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_source::FormChoice;

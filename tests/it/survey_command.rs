@@ -104,6 +104,7 @@ fn rows_add_up_and_percentages_are_of_the_same_whole() {
     }
 }
 
+#[cfg(feature = "schema")]
 #[test]
 fn the_document_is_as_its_schema_says() {
     let folder = two_packages();

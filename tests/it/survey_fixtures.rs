@@ -12,8 +12,8 @@ use camfort_project::workspace::{Project, SourceOptions};
 use camfort_stencil::computations::{NoLibrary, loop_computations};
 use camfort_stencil::infer::Reason;
 use camfort_stencil::infer::{DraftCache, InferenceOptions, infer};
-use camfort_stencil::survey::render::tables::{StudyTables, TableTotal};
-use camfort_stencil::survey::{
+use camfort_survey::render::tables::{StudyTables, TableTotal};
+use camfort_survey::{
     Action, ArrayRow, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass,
     SpecificationOutcome, Survey, SurveyOptions,
 };

@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
-use camfort_stencil::survey::render::SurveyFormat;
+use camfort_survey::render::SurveyFormat;
 use clap::{Args, Subcommand};
 
-use crate::cli::arguments::{ExcludeArguments, SourceArguments};
-use crate::cli::choices::Choice;
+use crate::arguments::{ExcludeArguments, SourceArguments};
+use crate::choices::Choice;
 
 /// The examples at the end of `camfort-rs survey --help`.
 pub(crate) const SURVEY_EXAMPLES: &str = "\

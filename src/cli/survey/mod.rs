@@ -12,11 +12,11 @@ use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, bail};
 use camfort_project::analysis::Session;
-use camfort_stencil::survey::packages::{self, Package};
-use camfort_stencil::survey::partial::{Digest, FileCounts, FileName, PartialHeader};
-use camfort_stencil::survey::partial_file::{self, PartialFile};
-use camfort_stencil::survey::places::FirstOccurrences;
-use camfort_stencil::survey::render::SurveyFormat;
+use camfort_survey::packages::{self, Package};
+use camfort_survey::partial::{Digest, FileCounts, FileName, PartialHeader};
+use camfort_survey::partial_file::{self, PartialFile};
+use camfort_survey::places::FirstOccurrences;
+use camfort_survey::render::SurveyFormat;
 use chrono::Utc;
 
 use super::Exit;
@@ -30,9 +30,9 @@ use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::edit::NewFile;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
-use camfort_stencil::survey::render::rows::CsvRows;
-use camfort_stencil::survey::render::{Heading, LevelOfDetail, render};
-use camfort_stencil::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
+use camfort_survey::render::rows::CsvRows;
+use camfort_survey::render::{Heading, LevelOfDetail, render};
+use camfort_survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 
 /// Runs the command.
 pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {

@@ -10,7 +10,7 @@ use super::value::{DataType, Value};
 
 /// A variable of a program: an index into its table of variables.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(transparent)]
 pub struct DataVariableId(pub u32);
 
@@ -23,7 +23,7 @@ impl DataVariableId {
 
 /// The declaration of a variable.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DataVariable {
     /// The variable's name, with components (`grid%nx`), in lower case.
     pub name: String,
@@ -41,7 +41,7 @@ pub struct DataVariable {
 
 /// An expression.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum DataExpression {
     /// A constant.
@@ -94,7 +94,7 @@ pub(crate) const CONCATENATE: &str = "concatenate";
 
 /// A READ of scalars from a string.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct InternalRead {
     /// The string.
@@ -109,7 +109,7 @@ pub struct InternalRead {
 
 /// A subscript of a section.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum DataSubscript {
     /// One index.
@@ -120,7 +120,7 @@ pub enum DataSubscript {
 
 /// The binary operators other than the logical connectives.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum DataOperator {
     #[serde(rename = "+")]

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// An intrinsic type with its kind (bytes of the representation, as gfortran and most compilers number kinds).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum DataType {
     /// INTEGER of 1, 2, 4, 8 or 16 bytes.
@@ -66,7 +66,7 @@ impl fmt::Display for DataType {
 
 /// A value. Reals of kind 4 have a value of that kind; those of kinds 10 and 16 are not represented.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Value {
     /// An integer of any kind.

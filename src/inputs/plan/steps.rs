@@ -7,7 +7,7 @@ use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 
 /// A reading plan.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
     /// The name of the program; empty if it has none.
@@ -31,7 +31,7 @@ pub struct Plan {
 
 /// A file that a program reads.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct PlanFile {
     /// The unit. `*` is standard input. It is empty for a unit from NEWUNIT or from a search for a free unit.
@@ -55,7 +55,7 @@ pub struct PlanFile {
 
 /// A location in a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlanSite {
     /// The index of the file in `sources`.
     pub source: u32,
@@ -65,7 +65,7 @@ pub struct PlanSite {
 
 /// A failure of the program.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FailurePoint {
     /// The failing statement's location.
     pub at: PlanSite,
@@ -76,7 +76,7 @@ pub struct FailurePoint {
 
 /// A step of a plan.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Step {
     /// A READ.
@@ -170,7 +170,7 @@ impl Step {
 
 /// A repetition.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Repeat {
     /// The iteration count. It is absent if the repetition ends in another way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -181,7 +181,7 @@ pub struct Repeat {
 
 /// The iterations of a DO loop.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Count {
     /// The variable.
     pub variable: DataVariableId,
@@ -195,7 +195,7 @@ pub struct Count {
 
 /// A branch.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Branch {
     /// The branch's condition.
     pub when: DataExpression,
@@ -205,7 +205,7 @@ pub struct Branch {
 
 /// A READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ReadStep {
     /// The READ statement's location.
@@ -236,7 +236,7 @@ pub struct ReadStep {
 
 /// The reaction of a program to a failed READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Caught {
     /// The program fails.
@@ -267,7 +267,7 @@ impl Caught {
 
 /// The form of a READ's input.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum PlannedForm {
     /// List-directed.
@@ -282,7 +282,7 @@ pub enum PlannedForm {
 
 /// A variable of a namelist group.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlanGroupVariable {
     /// The variable's name and components.
     pub name: String,
@@ -294,7 +294,7 @@ pub struct PlanGroupVariable {
 
 /// An input item of a READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum PlanItem {
     /// A variable, an element, a section, and its type.
@@ -307,7 +307,7 @@ pub enum PlanItem {
 
 /// A condition that must hold after a READ.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlanNeed {
     /// The condition in Fortran.
     pub text: String,
@@ -320,7 +320,7 @@ pub struct PlanNeed {
     pub is_approximate: bool,
 }
 
-#[cfg(test)]
+#[cfg(all(test, feature = "schema"))]
 mod tests {
     use super::Plan;
     use camfort_diagnostics::documented::{assert_made_from, schema_of};

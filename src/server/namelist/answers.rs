@@ -11,7 +11,7 @@ use rustc_hash::FxHashSet;
 
 use super::cursor::name_at;
 use super::hover::{group_text, member_text};
-use crate::server::lines::{LineIndex, PositionMap};
+use crate::lines::{LineIndex, PositionMap};
 
 /// A namelist file with the groups of its project.
 pub(crate) struct NamelistDocument<'d> {

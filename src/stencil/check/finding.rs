@@ -24,7 +24,7 @@ const MAX_MARKED: usize = 4;
 
 /// An offset in which code and specification differ.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct WitnessRecord {
     /// One component for each dimension, relative to the left side.

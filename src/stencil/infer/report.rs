@@ -140,13 +140,13 @@ fn reason_text(texts: &SourceTexts, arrays: &[&Unspecified], palette: &Palette) 
 
 /// An assignment in a loop, or to a whole array or section, that reads arrays.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "ComputationRecord"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "ComputationRecord"))]
 pub struct ComputationRecord<'i> {
     path: String,
     span: SpanRecord,
     /// The program unit, as module::procedure.
     unit: &'i str,
-    #[cfg_attr(test, schemars(extend("enum" = ["stencil", "access"])))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = ["stencil", "access"])))]
     kind: &'static str,
     specifications: Vec<SpecificationRecord<'i>>,
     unspecified: Vec<UnspecifiedRecord<'i>>,
@@ -158,7 +158,7 @@ pub struct ComputationRecord<'i> {
 
 /// One read of an array.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "ReadRecord"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "ReadRecord"))]
 struct ReadRecord<'i> {
     variable: &'i str,
     span: SpanRecord,
@@ -168,7 +168,7 @@ struct ReadRecord<'i> {
 
 /// An array with an index that has a different value at the boundary.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "BorderRecord"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "BorderRecord"))]
 struct BorderRecord<'i> {
     variable: &'i str,
     span: SpanRecord,
@@ -226,28 +226,28 @@ fn kind_name(kind: ComputationKind) -> &'static str {
 
 /// One specification. `region` is its union normal form: a list of boxes, each with one range for each dimension.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "SpecificationRecord"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "SpecificationRecord"))]
 #[serde(rename_all = "camelCase")]
 struct SpecificationRecord<'i> {
     /// Without comment sign and marker.
     text: &'i str,
-    #[cfg_attr(test, schemars(extend("enum" = ["stencil", "access"])))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = ["stencil", "access"])))]
     kind: &'static str,
-    #[cfg_attr(test, schemars(length(min = 1)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1)))]
     variables: &'i [String],
     read_once: bool,
-    #[cfg_attr(test, schemars(extend("enum" = ["exact", "atMost", "atLeast"])))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = ["exact", "atMost", "atLeast"])))]
     approximation: &'static str,
-    #[cfg_attr(test, schemars(length(min = 1)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1)))]
     region: Vec<Vec<RangeRecord>>,
 }
 
 /// An array without a specification.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "UnspecifiedRecord"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "UnspecifiedRecord"))]
 struct UnspecifiedRecord<'i> {
     variable: &'i str,
-    #[cfg_attr(test, schemars(extend("enum" = super::Reason::ALL.map(super::Reason::name))))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = super::Reason::ALL.map(super::Reason::name))))]
     reason: &'static str,
     span: SpanRecord,
 }

@@ -493,7 +493,7 @@ fn long_document(procedures: usize) -> String {
     (0..procedures).map(procedure).collect()
 }
 
-/// A measurement for release builds: `cargo test --profile dist --test it server -- --ignored`.
+/// A measurement for release builds: `cargo test --release --test it server -- --ignored`.
 #[test]
 #[ignore = "it measures, and unoptimised builds are slow"]
 fn a_document_of_20_000_lines_answers_an_edit_within_100_ms() {

@@ -1,0 +1,122 @@
+//! The `camfort-rs` program: arguments, settings, and one file per command. This is the top crate, and the only one that
+//! may use all others.
+//!
+//! [`run()`] is the entry point. `command` and `arguments` define the syntax as clap types. Each command converts its
+//! arguments into a plain task struct before it does any work. Commands write through `terminal::Terminal`, which keeps
+//! standard output for results only, and return an [`Exit`].
+
+mod arguments;
+mod build;
+mod caching;
+mod check;
+mod choices;
+mod clean;
+mod command;
+mod completions;
+mod config;
+mod config_keys;
+mod config_values;
+mod debug;
+mod exit;
+mod explain;
+mod fixing;
+mod flags;
+mod guard;
+mod help;
+mod infer;
+mod inputs;
+mod lint;
+mod log_commands;
+mod man;
+mod merge;
+mod narrowing;
+mod process;
+mod requires;
+mod rules;
+mod run;
+#[cfg(all(test, feature = "schema"))]
+mod schema_tests;
+mod server;
+mod settings;
+mod shapes;
+mod since;
+mod summary;
+mod survey;
+mod terminal;
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+
+use camfort_diagnostics::render::quotation::printable;
+
+use command::Command;
+
+pub use exit::Exit;
+use infer::InferArguments;
+use log_commands::StreamSyntax;
+pub use rules::RULES;
+use terminal::Terminal;
+
+/// Runs the program with its arguments, the program's name first.
+pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
+    let mut terminal = Terminal::new();
+    let typed: Vec<OsString> = arguments.into_iter().collect();
+    let arguments = match help::parse(&typed) {
+        Ok(arguments) => arguments,
+        Err(error) => {
+            // The message quotes the arguments, which a shell may have expanded from file names.
+            let quotable = typed.iter().map(|argument| quotable(&argument.to_string_lossy()));
+            return answer(&help::parse(quotable).err().unwrap_or(error), &mut terminal);
+        }
+    };
+    process::prepare();
+    let ended = process::start_log().and_then(|()| execute(arguments.command, &mut terminal));
+    match ended.and_then(|exit| terminal.finish().map(|()| exit)) {
+        Ok(exit) => exit,
+        Err(error) => {
+            terminal.note(&format!("error: {error:#}"));
+            Exit::Failure
+        }
+    }
+}
+
+/// Escapes the control characters and CI commands in an argument.
+fn quotable(argument: &str) -> String {
+    String::from_utf8_lossy(&StreamSyntax::Text.escape(printable(argument).as_bytes())).into_owned()
+}
+
+/// Prints clap's response: the help, the version, or a usage error.
+fn answer(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
+    match answer.print().and_then(|()| io::stdout().flush()) {
+        Ok(()) if answer.exit_code() == 0 => Exit::Clean,
+        // A reader who closed the pipe doesn't want the rest.
+        Err(error) if answer.exit_code() == 0 && error.kind() == io::ErrorKind::BrokenPipe => Exit::Clean,
+        Ok(()) => Exit::Failure,
+        Err(error) => {
+            terminal.note(&format!("error: {error}"));
+            Exit::Failure
+        }
+    }
+}
+
+/// Runs a command. An `Err` stops the whole run.
+fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    match command {
+        Command::Lint(arguments) => lint::run(&arguments, terminal),
+        Command::Infer(arguments) | Command::StencilsSynth(arguments) => infer::run(&arguments, terminal),
+        Command::StencilsInfer(arguments) => infer::run(&InferArguments { report: true, ..arguments }, terminal),
+        Command::Check(arguments) | Command::StencilsCheck(arguments) => check::run(&arguments, terminal),
+        Command::Guard(arguments) => guard::run(&arguments, terminal),
+        Command::Shapes(arguments) => shapes::run(&arguments, terminal),
+        Command::Requires(arguments) => requires::run(&arguments, terminal),
+        Command::Inputs(arguments) => inputs::run(&arguments, terminal),
+        Command::Survey(arguments) => survey::run(&arguments, terminal),
+        Command::Server(arguments) => server::run(&arguments),
+        Command::Parse(arguments) => debug::parse(&arguments, terminal),
+        Command::Debug(arguments) => debug::run(&arguments, terminal),
+        Command::Explain(arguments) => explain::run(&arguments, terminal),
+        Command::Clean => clean::run(terminal),
+        Command::Completions(arguments) => completions::run(&arguments, terminal),
+        Command::Man(arguments) => man::run(&arguments),
+    }
+}

@@ -1,0 +1,52 @@
+//! The registry of all rules.
+
+use camfort_diagnostics::{Registry, rules};
+use camfort_guard::Guard;
+use camfort_inputs::Inputs;
+use camfort_lint_rules::{axes, calls, loops, mpi, parallel, twins, undefined};
+use camfort_project::analysis::Analysis;
+use camfort_requires::Requires;
+use camfort_shapes::Shapes;
+use camfort_stencil::{Check, Infer};
+use camfort_survey::Survey;
+
+/// The rules of all analyses, and the rules of the front end (codes that start with F). This is the only list in which
+/// an analysis must be registered.
+pub const RULES: Registry = Registry::new(&[
+    rules::ALL,
+    Infer::RULES,
+    Check::RULES,
+    Guard::RULES,
+    Survey::RULES,
+    Shapes::RULES,
+    Requires::RULES,
+    Inputs::RULES,
+    mpi::RULES,
+    axes::RULES,
+    twins::RULES,
+    loops::RULES,
+    undefined::RULES,
+    parallel::RULES,
+    calls::RULES,
+])
+.with_retired(axes::RETIRED);
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn every_rule_has_words_of_its_own_and_texts() {
+        let words = RULES.words();
+        assert_eq!(words.iter().collect::<BTreeSet<_>>().len(), 2 * RULES.rules().count());
+        let codes: Vec<&str> = RULES.rules().map(|rule| rule.code).collect();
+        assert!(codes.chunk_by(|one, next| one[..1] == next[..1]).all(|list| list.is_sorted()));
+        for rule in RULES.rules() {
+            let texts = [rule.code, rule.name, rule.explanation, &rule.bad_example.text(), &rule.good_example.text()];
+            assert!(texts.iter().all(|text| !text.is_empty()), "{}", rule.code);
+            assert!(!rule.commands.is_empty(), "{}", rule.code);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Generates the schema of the configuration file from its types, and checks that both accept the same settings.
+
+use std::borrow::Cow;
+
+use camfort_diagnostics::Level;
+use camfort_diagnostics::documented::assert_made_from;
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+
+use super::choices::Choice;
+use super::config::Config;
+use super::config_values::{EnumValue, LineLength, Located, names};
+use crate::RULES;
+
+impl<T: JsonSchema> JsonSchema for Located<T> {
+    fn inline_schema() -> bool {
+        T::inline_schema()
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        T::schema_name()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        T::json_schema(generator)
+    }
+}
+
+impl<T: Choice> JsonSchema for EnumValue<T> {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        "Choice".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({ "enum": names::<T>() })
+    }
+}
+
+impl JsonSchema for LineLength {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        "LineLength".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({ "anyOf": [{ "type": "integer", "minimum": 7 }, { "enum": ["auto", "none"] }] })
+    }
+}
+
+/// Returns the JSON Schema of a `rules` table. It accepts rule codes and names in any letter case, and editors offer
+/// the standard spellings as completions.
+pub(super) fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
+    let level = EnumValue::<Level>::json_schema(generator);
+    let mut names = RULES.words();
+    names.extend(RULES.rules().flat_map(|rule| rule.aliases));
+    names.extend(RULES.retired().iter().flat_map(|rule| [rule.code, rule.name]));
+    let properties: serde_json::Map<String, serde_json::Value> =
+        names.iter().map(|name| ((*name).to_owned(), level.clone().to_value())).collect();
+    json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
+}
+
+fn schema() -> serde_json::Value {
+    schemars::schema_for!(Config).to_value()
+}
+
+#[test]
+fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
+    let text = serde_json::to_string_pretty(&schema()).expect("a schema is JSON");
+    assert_made_from("schemas/camfort.schema.json", &(text + "\n"));
+}
+
+/// A configuration that sets every key to a valid value.
+const RIGHT: &str = r#"
+form = "fixed"
+fixed-line-length = 132
+include-paths = ["include"]
+defines = ["MPI", "N=3"]
+compile-commands = "none"
+baseline = "known.txt"
+branches = "primary"
+max-configurations = 4
+exclude = ["vendor", "src/gen/**"]
+require = "nontrivial"
+solver = "native"
+paper = true
+nontrivial = true
+fixed = true
+partial-dimensions = true
+marker = "!"
+line-length = 100
+rule-url = "https://example.org/rules/{code}.html"
+format = "concise"
+error-on-warning = true
+report-harmless = true
+
+[rules]
+S011 = "warning"
+module-not-found = "off"
+
+[[files]]
+glob = "old/**"
+form = "free"
+fixed-line-length = "none"
+types = ["MYREAL"]
+define = ["OLD"]
+rules = { S010 = "off" }
+preprocess = "fypp -n"
+
+[requires]
+fatal = ["endrun", "mom_error(level = FATAL)"]
+stops = "text"
+
+[axes]
+x = ["is", "ie"]
+
+[facts]
+assume = ["halo >= 1"]
+
+[inputs]
+"run.nml" = "src/"
+"10=grades.txt" = "src/grades.f90"
+"#;
+
+/// Configuration lines that each contain one mistake.
+const WRONG: [&str; 22] = [
+    "frm = \"fixed\"",
+    "form = \"fix\"",
+    "form = 1",
+    "fixed-line-length = 6",
+    "fixed-line-length = \"all\"",
+    "include-paths = \"include\"",
+    "defines = [1]",
+    "paper = \"yes\"",
+    "marker = \"?\"",
+    "rules.S999 = \"off\"",
+    "rules.S010 = \"fatal\"",
+    "files = [{ form = \"free\" }]",
+    "files = [{ glob = \"a\", frm = \"free\" }]",
+    "files = [{ glob = \"a\", rules = { S010 = \"fatal\" } }]",
+    "line-length = 0",
+    "rule-url = \"https://example.org/rules\"",
+    "rule-url = \"javascript:{code}\"",
+    "require = \"everything\"",
+    "requires = { fatl = [] }",
+    "requires = { fatal = \"endrun\" }",
+    "requires = { stops = \"all\" }",
+    "inputs = { \"run.nml\" = 1 }",
+];
+
+#[test]
+fn program_and_schema_accept_the_same_settings() {
+    let validator = jsonschema::validator_for(&schema()).expect("a schema");
+    let valid = |text: &str| {
+        let table: toml::Table = text.parse().expect("TOML");
+        validator.is_valid(&serde_json::to_value(table).expect("JSON"))
+    };
+    assert!(valid(RIGHT));
+    let config: Config = toml::from_str(RIGHT).expect("right");
+    let known = schema()["properties"].as_object().expect("an object").len();
+    let table: toml::Table = RIGHT.parse().expect("TOML");
+    assert_eq!(table.len(), known, "every key is tried");
+    assert_eq!((config.rules.len(), config.files.len()), (2, 1));
+    for line in WRONG {
+        assert!(!valid(line), "{line}");
+        let read = toml::from_str::<Config>(line);
+        // Names of rules are looked up later.
+        assert!(read.is_err() || line.contains("S999"), "{line}");
+    }
+}

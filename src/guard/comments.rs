@@ -1,0 +1,220 @@
+//! The specification comments of a file, with the data needed to update them after a change of layout.
+//!
+//! Entry point: [`FileComments::new`]. The result is plain data, so that the comments of all files that share a region
+//! variable can be examined together.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use camfort_diagnostics::Location;
+use camfort_math::region::{DecodedIndex, Direction, Interval, Unf};
+use camfort_solve::Solver;
+use camfort_source::Span;
+use camfort_syntax::{StatementId, UnitId, UnitKind};
+
+use camfort_stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
+use camfort_stencil::check::{self, CheckInput};
+use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, on_paper};
+use camfort_stencil::infer::{Reason, is_included_or_expanded};
+use camfort_stencil::spec::{self, HIGHEST_RANK, Region, RegionDeclaration, Specification, SpecificationText};
+
+/// The specification comments of a file and of its included files.
+#[derive(Clone, Debug)]
+pub struct FileComments {
+    /// The file.
+    pub path: PathBuf,
+    /// The stencil specifications that are attached to a statement.
+    pub comments: Vec<SpecificationComment>,
+    /// The region variables that the file declares.
+    pub regions: Vec<RecordedRegion>,
+}
+
+#[derive(Clone, Debug)]
+pub struct SpecificationComment {
+    /// The parsed specification.
+    pub specification: Specification,
+    /// The location of the comment.
+    pub place: CommentPlace,
+    /// The region variables that the specification mentions.
+    pub names: BTreeSet<RegionVariableId>,
+    /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
+    pub meaning: Option<Unf<Interval>>,
+    /// One entry for each array that the specification names, with the array's reads and whether they match.
+    pub claims: Vec<CommentClaim>,
+}
+
+/// The declaration of a region variable.
+#[derive(Clone, Debug)]
+pub struct RecordedRegion {
+    /// The identity of the variable.
+    pub id: RegionVariableId,
+    /// The parsed declaration.
+    pub declaration: RegionDeclaration,
+    /// The location of the comment.
+    pub place: CommentPlace,
+    /// The other region variables that the declaration mentions.
+    pub names: BTreeSet<RegionVariableId>,
+}
+
+/// The location of a comment, and whether it can be edited.
+#[derive(Clone, Debug)]
+pub struct CommentPlace {
+    /// The location of the comment's text.
+    pub location: Location,
+    /// The lines of the comment, if it does not share them with other text.
+    pub lines: Option<CommentLines>,
+    /// Whether both the comment and its statement are in the source file itself, and not in an included file or a
+    /// macro.
+    pub is_editable: bool,
+}
+
+/// The identity of a region variable: its declaring unit, its file unless the unit is a module, and its lower-case
+/// name.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct RegionVariableId {
+    /// The program unit that declares the variable.
+    pub unit: String,
+    /// The declaring file, or `None` if the unit is a module.
+    pub file: Option<PathBuf>,
+    /// The name of the region variable, in lower case.
+    pub name: String,
+}
+
+/// A specification comment as applied to one of the arrays that it names.
+#[derive(Clone, Debug)]
+pub struct CommentClaim {
+    /// The reads of the array, or `None` if it is not read or its reads cannot be specified.
+    pub read: Option<ReadArray>,
+    /// Whether the reads of the array match the specification.
+    pub holds: bool,
+}
+
+/// The dimension of the assigned array whose loop variable indexes one dimension of an array that is read. In
+/// `b(i,j) = a(j,i)`, dimension 1 of `a` follows dimension 2 of `b`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FollowedDimension {
+    /// The reads use the loop variable of the default dimension, or no loop variable.
+    Usual,
+    /// The reads use the loop variable of this dimension of the assigned array, counted from 1.
+    Along(usize),
+    /// Different reads use the loop variables of different dimensions.
+    Several,
+}
+
+/// The reads of one array in a stencil computation.
+#[derive(Clone, Debug)]
+pub struct ReadArray {
+    /// The array's name as written in the source, in lower case.
+    pub name: String,
+    /// The location of the stencil computation's statement.
+    pub root: Location,
+    /// For each read, the locations of its statement and of the reference.
+    pub reads: Vec<(Location, Location)>,
+    /// The offsets of each read, ignoring their directions.
+    pub offsets: Vec<Offsets>,
+    /// For each dimension of the array, the dimension of the assignment's left side whose loop variable the reads use.
+    pub followed: Vec<FollowedDimension>,
+    /// Whether no element is read twice.
+    pub read_once: bool,
+}
+
+impl FileComments {
+    /// Collects the comments of a file.
+    pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
+        let scopes = input.scopes;
+        let attached = input.specifications.attached.iter().enumerate();
+        let place = |text: &SpecificationText, is_editable: bool| CommentPlace {
+            location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
+            lines: CommentLines::from_text(scopes.tree, text),
+            is_editable: is_editable && scopes.tree.source.texts.in_root(whole_span(text)),
+        };
+        let comments = attached.map(|(number, attached)| SpecificationComment {
+            specification: attached.specification.clone(),
+            place: place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
+            names: names(scopes, &attached.specification.region, attached.unit, attached.order),
+            meaning: scopes
+                .denote(&attached.specification.region, HIGHEST_RANK, &[], attached.unit, attached.order)
+                .ok()
+                .map(|meaning| spec::on_paper(&meaning.union)),
+            claims: check::claims(input, number, attached, solver).iter().map(|claim| of_claim(input, claim)).collect(),
+        });
+        let comments = comments.collect();
+        let regions = scopes.regions.all().iter().map(|(declared, _)| RecordedRegion {
+            id: id(scopes, declared),
+            declaration: declared.declaration.clone(),
+            place: place(&declared.text, true),
+            names: names(scopes, &declared.declaration.region, declared.unit, declared.order),
+        });
+        FileComments { path: scopes.tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
+    }
+}
+
+fn of_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> CommentClaim {
+    let read = claim.read.and_then(|(computation, described)| match described {
+        Ok(access) => {
+            let reads = access.reads.iter().map(|read| (read.statement, read.span, on_paper(&read.offsets)));
+            let read = read_array(input, computation, &access.spelling, reads);
+            Some(ReadArray { read_once: access.read_once, followed: followed(access), ..read })
+        }
+        // There are no offsets to specify.
+        Err(undescribed) if undescribed.reason == Reason::AbsoluteOnly => {
+            let reads = undescribed.classified.iter();
+            let reads = reads.map(|read| (read.statement, read.span, vec![None; read.coordinates.len()]));
+            Some(read_array(input, computation, &undescribed.spelling, reads))
+        }
+        Err(_) => None,
+    });
+    CommentClaim { read, holds: claim.holds }
+}
+
+fn read_array(
+    input: CheckInput<'_>,
+    computation: &Computation,
+    spelling: &str,
+    reads: impl Iterator<Item = (StatementId, Span, Offsets)>,
+) -> ReadArray {
+    let texts = &input.scopes.tree.source.texts;
+    let place = |(statement, span, offsets)| ((input.place_of(statement), Location::from_span(texts, span)), offsets);
+    let (reads, offsets) = reads.map(place).unzip();
+    let root = input.place_of(computation.statement);
+    let followed = Vec::new();
+    ReadArray { name: spelling.to_ascii_lowercase(), root, reads, offsets, followed, read_once: true }
+}
+
+fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
+    let in_dimension = |dimension: usize| {
+        let mut found: Option<FollowedDimension> = None;
+        for read in &access.reads {
+            let this = match read.offsets[dimension].map(DecodedIndex::decode) {
+                Some(DecodedIndex::Offset(Direction::Along(of), _)) => FollowedDimension::Along(of),
+                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Usual,
+                Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed) | None => continue,
+            };
+            if *found.get_or_insert(this) != this {
+                return FollowedDimension::Several;
+            }
+        }
+        found.unwrap_or(FollowedDimension::Usual)
+    };
+    (0..access.usual.len()).map(in_dimension).collect()
+}
+
+/// Resolves the region variables in a region expression. `unit` contains the expression, and `order` is the number of
+/// specification comments before the expression.
+fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionVariableId> {
+    let of = |(name, source): (String, RegionSource<'_>)| match source {
+        RegionSource::Here(declared) => id(scopes, declared),
+        RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },
+    };
+    scopes.sources(region, unit, order).into_iter().map(of).collect()
+}
+
+fn id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId {
+    let tree = scopes.tree;
+    let is_module = declared.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
+    RegionVariableId {
+        unit: declared.unit.map(|unit| tree.unit_path(unit)).unwrap_or_default(),
+        file: (!is_module).then(|| tree.source.texts.root().path.clone()),
+        name: declared.declaration.name.key(),
+    }
+}

@@ -1,0 +1,269 @@
+//! Turns the result of a comparison into findings, grouped by array.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use super::compare::ProgramComparison;
+use super::report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use super::rules;
+use super::snapshot::{ArrayDeclaration, list};
+use super::spelling::Speller;
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Allowances, Finding, Location, Mark, Note, Rule, sort_findings};
+
+/// The description of a compared array. It accompanies the finding that precedes the array's uses.
+#[derive(Serialize, Debug)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct ArrayRecord<'a> {
+    /// Which array, in lower case: `module::name`, `/block/name` or `type%component`.
+    name: &'a str,
+    /// The old declaration, if it was found.
+    before: Option<DeclarationRecord<'a>>,
+    /// The new declaration.
+    now: Option<DeclarationRecord<'a>>,
+    /// Whether its uses have to change.
+    is_changed: bool,
+    /// The change of its dimensions in words, or an empty string if there is none.
+    layout: String,
+    /// The number of uses that were removed.
+    gone: usize,
+}
+
+/// A declaration of an array.
+#[derive(Serialize, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+struct DeclarationRecord<'a> {
+    /// The name of the array in that version.
+    name: String,
+    /// The array's bounds: `(10,0:n)`.
+    bounds: String,
+    /// `explicit shape`, `assumed shape`, `allocatable` and the like.
+    kind: &'a str,
+    /// The array's type: `real(8)`.
+    #[serde(rename = "type")]
+    type_: String,
+}
+
+/// The description of a use of an array.
+#[derive(Serialize, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct UseRecord<'a> {
+    /// The array, as [`ArrayRecord`] calls it.
+    array: &'a str,
+    /// The program unit that contains the use.
+    unit: String,
+    #[cfg_attr(
+        feature = "schema",
+        schemars(extend("enum" = ["differs-otherwise", "still-old", "argument", "not-compared", "follows"]))
+    )]
+    class: &'static str,
+}
+
+impl<'a> ArrayRecord<'a> {
+    /// The name of the record in the JSON output.
+    const NAME: &'static str = "array";
+
+    fn new(report: &'a ArrayReport, speller: Speller<'_>, place: &Location) -> Self {
+        let declaration = |declared: &'a ArrayDeclaration| DeclarationRecord {
+            name: speller.identity(&declared.array, place),
+            bounds: speller.sentence(&list(Some(&declared.bounds)), place),
+            kind: &declared.kind,
+            type_: speller.sentence(&declared.type_, place),
+        };
+        ArrayRecord {
+            name: &report.array,
+            before: report.before.as_ref().map(declaration),
+            now: report.now.as_ref().map(declaration),
+            is_changed: report.is_changed(),
+            layout: if report.is_changed() { report.layout.words() } else { String::new() },
+            gone: report.gone,
+        }
+    }
+}
+
+impl UseRecord<'_> {
+    /// The name of the record in the JSON output.
+    const NAME: &'static str = "use";
+}
+
+/// The findings about one array: the finding that describes the array's change, followed by the findings about its
+/// uses.
+#[derive(Clone, Debug)]
+pub struct ArrayFindings {
+    /// The G001 finding that describes the change of the array, unless an `allow` comment suppresses it.
+    pub heading: Option<Finding>,
+    /// The findings about the array's uses, the most suspicious first.
+    pub uses: Vec<Finding>,
+    /// Whether the change requires no edits to the program.
+    pub is_harmless: bool,
+}
+
+impl ArrayFindings {
+    /// Removes the findings that comments suppress.
+    pub fn without(mut self, allowances: &mut Allowances) -> Self {
+        self.heading = self.heading.filter(|finding| !allowances.silence(finding, None));
+        self.uses.retain(|finding| !allowances.silence(finding, None));
+        self
+    }
+}
+
+/// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
+pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
+    let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
+    let worst = |array: &ArrayReport| array.uses.iter().map(|used| used.class).min().unwrap_or(UseClass::Follows);
+    arrays.sort_by(|one, other| (worst(one), &one.array).cmp(&(worst(other), &other.array)));
+    arrays.into_iter().filter_map(|array| group(array, speller)).collect()
+}
+
+fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
+    let allocated = array.allocation.as_ref().and_then(|allocation| allocation.place.location());
+    let place = allocated.or_else(|| array.now.as_ref()?.place.location());
+    let location = place.or_else(|| array.uses.iter().find_map(|used| used.place.location()))?;
+    let message = speller.sentence(&headline(array), &location);
+    let record = ArrayRecord::new(array, speller, &location);
+    let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
+    heading.remark(counts(array));
+    heading.record(ArrayRecord::NAME, &record);
+    let uses = array.uses.iter().filter_map(|used| finding(array, used, speller)).collect();
+    Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
+}
+
+/// Describes the change of an array.
+fn headline(array: &ArrayReport) -> String {
+    let name = &array.array;
+    let (Some(before), Some(now)) = (&array.before, &array.now) else {
+        return format!("'{name}' is declared as before");
+    };
+    let shape = |declared: &ArrayDeclaration| list(Some(&declared.bounds));
+    let mut what = Vec::new();
+    if before.array != now.array {
+        what.push(format!("'{name}' replaces '{}'", before.array));
+    }
+    if before.bounds != now.bounds {
+        what.push(format!("'{name}' changed from {} to {}", shape(before), shape(now)));
+    }
+    if let Some(ChangedAllocation { before, now, .. }) = &array.allocation {
+        what.push(format!("'{name}' changed from {before} to {now}"));
+    }
+    if before.kind != now.kind {
+        what.push(format!("'{name}' changed from {} to {}", before.kind, now.kind));
+    }
+    if before.type_ != now.type_ {
+        what.push(format!("'{name}' changed from {} to {}", before.type_, now.type_));
+    }
+    if array.is_changed() {
+        let words = array.layout.words();
+        what.push(if what.is_empty() { format!("'{name}' is declared as before: {words}") } else { words });
+    } else if what.is_empty() {
+        what.push(format!("'{name}' is declared as before"));
+    }
+    what.join("; ")
+}
+
+/// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.
+fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
+    let of = |class: UseClass, one: &str, several: &str| match count(class) {
+        0 => None,
+        1 => Some(format!("1 {one}")),
+        number => Some(format!("{number} {several}")),
+    };
+    let parts = [
+        of(UseClass::DiffersOtherwise, "changed unexpectedly", "changed unexpectedly"),
+        of(UseClass::StillOld, "is stale", "are stale"),
+        of(UseClass::Argument, "does not match its dummy argument", "do not match their dummy arguments"),
+        of(UseClass::NotCompared, "could not be compared", "could not be compared"),
+        of(UseClass::Follows, "is up to date", "are up to date"),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+fn counts(array: &ArrayReport) -> String {
+    let mut parts = counts_in_words(|class| array.count(class));
+    if array.gone > 0 {
+        let gone = if array.gone == 1 { "was removed" } else { "were removed" };
+        let separator = if parts.is_empty() { "" } else { ", " };
+        parts.push_str(&format!("{separator}{} {gone}", array.gone));
+    }
+    match (parts.is_empty(), array.is_changed()) {
+        (false, _) => format!("uses: {parts}"),
+        (true, true) => "the array is not used".to_owned(),
+        (true, false) => "its uses need not change".to_owned(),
+    }
+}
+
+fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Option<Finding> {
+    let rule: &'static Rule = match used.class {
+        UseClass::DiffersOtherwise => &rules::UNEXPLAINED_USE_CHANGE,
+        UseClass::StillOld => &rules::STALE_ARRAY_USE,
+        UseClass::Argument => &rules::ARGUMENT_SHAPE_DIFFERS,
+        UseClass::NotCompared => &rules::USE_NOT_COMPARED,
+        UseClass::Follows => &rules::USE_FOLLOWS,
+    };
+    let location = used.place.location()?;
+    let message = match used.class {
+        UseClass::Follows => format!("This use of '{}' matches the new layout", array.array),
+        _ => used.why.clone(),
+    };
+    let spelt = |sentence: &str| speller.sentence(sentence, &location);
+    let mut finding = Finding::new(rule, location.clone(), spelt(&message));
+    finding.notes = used.notes.iter().cloned().map(Note::Remark).collect();
+    let blamed = used.subscripts.iter().filter_map(|(place, label)| Some((place.location()?, spelt(label))));
+    finding.marks = blamed.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
+    let class = used.class.name();
+    let unit = speller.identity(&used.unit, &location);
+    finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
+    Some(finding)
+}
+
+/// Returns the G008 and G009 findings that no comment suppresses, in source order. A difference that recurs in a file
+/// is reported once.
+pub(super) fn changed_footprints(
+    comparison: &ProgramComparison,
+    speller: Speller<'_>,
+    allowances: &mut Allowances,
+) -> Vec<Finding> {
+    let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
+    for change in comparison.footprints.changes.iter().flatten().filter(|one| !allowances.silence(&one.finding, None)) {
+        let location = &change.finding.location;
+        groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
+    }
+    let mut findings = Vec::new();
+    for mut group in groups.into_values() {
+        let Some((location, first)) = group.pop_first() else { continue };
+        let notes = first.remarks().map(|remark| Note::Remark(speller.sentence(remark, location))).collect();
+        let mut finding = Finding { message: speller.sentence(&first.message, location), notes, ..first.clone() };
+        if !group.is_empty() {
+            finding.add_repeats(group.into_keys().cloned().collect());
+        }
+        findings.push(finding);
+    }
+    sort_findings(&mut findings);
+    findings
+}
+
+/// Returns the summary sentence that ends the output of `guard`.
+pub fn closing(comparison: &ProgramComparison) -> String {
+    let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
+    let changed = comparison.arrays.iter().filter(|array| array.is_changed()).count();
+    let units = counted(comparison.units, "unit");
+    let words = counts_in_words(count);
+    let text = match (changed, words.as_str()) {
+        (0, "") => format!("{units} compared, no array changed its layout"),
+        (0, _) => format!("{units} compared, no array changed its layout; uses: {words}"),
+        (1, "") => format!("{units} compared, 1 array changed its layout and is not used"),
+        (_, "") => format!("{units} compared, {changed} arrays changed their layout and are not used"),
+        (1, _) => format!("{units} compared, 1 array changed its layout; uses: {words}"),
+        _ => format!("{units} compared, {changed} arrays changed their layout; uses: {words}"),
+    };
+    let text = match comparison.not_understood {
+        0 => text,
+        count => format!("{text}\n{} could not be parsed (`infer --report -v` shows why)", counted(count, "statement")),
+    };
+    match comparison.arrays.iter().filter(|array| array.is_harmless()).count() {
+        0 => text,
+        1 => format!("{text}\n1 array has a new declaration but the same layout (--verbose lists it)"),
+        several => format!("{text}\n{several} arrays have new declarations but the same layout (--verbose lists them)"),
+    }
+}

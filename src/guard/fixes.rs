@@ -1,0 +1,307 @@
+//! Finds the specification comments that a change of array dimensions makes out of date, and computes their new text.
+//!
+//! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
+//! ([`renewals`]) and all specifications hold afterwards. Any other specification whose uses are up to date is replaced
+//! by the inferred specification, as `check` would do. Comments on code from an included file or a macro are reported
+//! but not edited.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::path::{Path, PathBuf};
+
+use camfort_diagnostics::edit::{self, LineChange};
+use camfort_diagnostics::{Finding, Fix, Location, Note};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::program::Program;
+use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
+use camfort_source::LineColumn;
+
+use super::affected::Words;
+use super::comments::{CommentPlace, FileComments};
+use super::compare::ProgramComparison;
+use super::out_of_date::UseOutcomes;
+use super::rules::SPECIFICATION_OUT_OF_DATE;
+use super::snapshot::{Snapshot, UnitSnapshot};
+use super::variables::{NewText, Renewal, renewals};
+use camfort_stencil::{Check, CheckOptions, rules};
+
+/// The context for checking the comments of a program.
+pub struct Comments<'c> {
+    /// The driver that analyses files in parallel.
+    pub driver: &'c Driver,
+    /// The current version of the program.
+    pub program: &'c Program,
+    /// The options for checking specification comments.
+    pub options: CheckOptions,
+}
+
+impl Comments<'_> {
+    /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
+    /// was updated. `project` contains the recorded files.
+    pub fn out_of_date(&self, project: &Project, now: &Snapshot, comparison: &ProgramComparison) -> Vec<Finding> {
+        let session = Session::new(project, self.options.clone());
+        let outcomes = UseOutcomes::new(comparison);
+        let mut files = self.described(&session, &self.listed(now, comparison));
+        let own = files.len();
+        self.add_sharing(&mut files, &outcomes);
+        let renewals = self.driver.install(|| renewals(&files, &outcomes));
+        let (made, not_made) = self.verified(&files, renewals);
+        let renewed: HashSet<(usize, usize)> = made.iter().flat_map(|renewal| &renewal.comments).copied().collect();
+        let mut found: Vec<Finding> = made.iter().flat_map(of_renewal).collect();
+        found.extend(not_made.iter().flat_map(vanishing));
+        let of_file = |&(number, file): &(usize, &FileComments)| {
+            let is_renewed = |comment: usize| renewed.contains(&(number, comment));
+            expanded(&session, file, &outcomes, &is_renewed)
+        };
+        let numbered: Vec<(usize, &FileComments)> = files[..own].iter().enumerate().collect();
+        found.extend(self.driver.map(&numbered, of_file).into_iter().flatten());
+        // Report a comment once even if several files include it.
+        found.sort_by(|one, other| {
+            (&one.location, &one.message, inferred(one), one.fix.is_none()).cmp(&(
+                &other.location,
+                &other.message,
+                inferred(other),
+                other.fix.is_none(),
+            ))
+        });
+        found.dedup_by(|one, other| {
+            (&one.location, &one.message, inferred(one)) == (&other.location, &other.message, inferred(other))
+        });
+        found
+    }
+
+    /// Returns the files that contain an array use listed in the comparison.
+    fn listed(&self, now: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
+        let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
+        let paths: HashSet<PathBuf> = uses.filter_map(|used| Some(used.statement.location()?.path)).collect();
+        let is_listed = |unit: &&UnitSnapshot| {
+            let mut statements = unit.statements.iter();
+            statements.any(|statement| statement.place.location().is_some_and(|at| paths.contains(&at.path)))
+        };
+        let names: HashSet<&str> = now.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
+        let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));
+        files.map(|file| file.path.clone()).collect()
+    }
+
+    /// Collects the comments of the given files, skipping unreadable files.
+    fn described(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
+        let one = |path: &PathBuf| {
+            let view = session.project().read(path).ok()?;
+            let comments = session.ask(|check, context| {
+                check.with_subject(&view, context, |input, solver| FileComments::new(input, solver))
+            });
+            Some(comments)
+        };
+        self.driver.map(paths, one).into_iter().flatten().collect()
+    }
+
+    /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
+    /// change.
+    fn add_sharing(&self, files: &mut Vec<FileComments>, outcomes: &UseOutcomes<'_>) {
+        let is_old = |file: &FileComments| {
+            file.comments.iter().any(|comment| {
+                let is_exported = comment.names.iter().any(|name| name.file.is_none());
+                is_exported && comment.claims.iter().any(|claim| outcomes.is_old(comment, claim))
+            })
+        };
+        if !files.iter().any(is_old) {
+            return;
+        }
+        // The modules of unaffected files are not indexed yet.
+        let Program { options, .. } = self.program;
+        let paths = self.program.paths();
+        let project = self.driver.project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
+        let session = Session::new(&project, self.options.clone());
+        let words = |path: &PathBuf| options.files.read(path).map(|bytes| Words::new(&bytes)).unwrap_or_default();
+        let there: HashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
+        let left: Vec<PathBuf> = paths.into_iter().filter(|path| !there.contains(path)).collect();
+        let words = self.driver.map(&left, words);
+        let mut left: Vec<(PathBuf, Words)> = left.into_iter().zip(words).collect();
+        loop {
+            let comments = files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.names);
+            let regions = files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.names);
+            let names: BTreeSet<&str> =
+                comments.chain(regions).filter(|id| id.file.is_none()).map(|id| id.name.as_str()).collect();
+            let (naming, others): (Vec<_>, Vec<_>) =
+                left.into_iter().partition(|(_, words)| names.iter().any(|name| words.hold(name)));
+            if naming.is_empty() {
+                return;
+            }
+            let naming: Vec<PathBuf> = naming.into_iter().map(|(path, _)| path).collect();
+            files.extend(self.described(&session, &naming));
+            left = others;
+        }
+    }
+
+    /// Splits the proposed updates of region variables into two lists. The first holds the updates after which all
+    /// affected specifications hold, and the second holds the rest.
+    fn verified(&self, files: &[FileComments], renewals: Vec<Renewal>) -> (Vec<Renewal>, Vec<Renewal>) {
+        let (possible, not_made): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
+            renewal.vanishing.is_empty() && renewal.texts.iter().all(|text| text.place.lines.is_some())
+        });
+        if possible.is_empty() {
+            return (possible, not_made);
+        }
+        let mut changes: BTreeMap<&Path, Vec<LineChange>> = BTreeMap::new();
+        for text in possible.iter().flat_map(|renewal| &renewal.texts) {
+            if let Some(lines) = &text.place.lines {
+                changes.entry(&lines.path).or_default().push(lines.instead(std::slice::from_ref(&text.text)));
+            }
+        }
+        let Program { options, .. } = self.program;
+        let changed: HashMap<PathBuf, Vec<u8>> = changes
+            .into_iter()
+            .filter_map(|(path, changes)| {
+                Some((
+                    path.to_path_buf(),
+                    edit::change(&options.files.read(path).ok()?, &edit::in_turn(changes.iter())),
+                ))
+            })
+            .collect();
+        let edited = options.files.clone().with_overlay(move |path| changed.get(path).cloned());
+        let options = SourceOptions { files: edited, ..options.clone() };
+        let paths = self.program.paths();
+        let project = self.driver.project(&paths, &paths, options, OtherFiles::Never, None, || {});
+        let session = Session::new(&project, self.options.clone());
+        let concerned: BTreeSet<usize> =
+            possible.iter().flat_map(|renewal| &renewal.comments).map(|(file, _)| *file).collect();
+        let paths: Vec<PathBuf> = concerned.iter().map(|&file| files[file].path.clone()).collect();
+        let after: HashMap<PathBuf, FileComments> =
+            self.described(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
+        let holds = |(file, comment): &(usize, usize)| {
+            let after =
+                after.get(&files[*file].path).filter(|after| after.comments.len() == files[*file].comments.len());
+            after.is_some_and(|after| after.comments[*comment].claims.iter().all(|claim| claim.holds))
+        };
+        let (made, failed): (Vec<Renewal>, Vec<Renewal>) =
+            possible.into_iter().partition(|renewal| renewal.comments.iter().all(holds));
+        (made, not_made.into_iter().chain(failed).collect())
+    }
+}
+
+const NOT_EDITABLE: &str =
+    "No automatic fix: the comment is in an included file, or above code from an included file or a macro";
+
+/// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
+/// cannot be edited, no finding gets a fix.
+fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
+    let is_editable = |text: &NewText| text.place.is_editable;
+    let is_edited = renewal.texts.iter().all(is_editable);
+    let of_text = |text: &NewText| {
+        let message = match &text.declared {
+            Some(name) => format!(
+                "Region variable '{name}' is out of date: all the array uses that it describes have the new layout"
+            ),
+            None => OLD.to_owned(),
+        };
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.place.location.clone(), message);
+        match (&text.place.lines, is_edited) {
+            (Some(lines), true) => {
+                let changes = vec![lines.instead(std::slice::from_ref(&text.text))];
+                stale.fix =
+                    SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
+            }
+            _ if is_editable(text) => {
+                stale.remark("No automatic fix: another comment would have to change too, and cannot be edited");
+            }
+            _ => stale.remark(NOT_EDITABLE),
+        }
+        stale.notes.push(Note::Inferred(text.text.clone()));
+        stale
+    };
+    renewal.texts.iter().map(of_text).collect()
+}
+
+/// Returns the findings for region variables that would have no constraint left after an update.
+fn vanishing(renewal: &Renewal) -> Vec<Finding> {
+    let stale = |(place, name): &(CommentPlace, String)| {
+        let message = format!("Region variable '{name}' describes only the dimension that was removed");
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, place.location.clone(), message);
+        stale.remark("The fix keeps this declaration, but replaces each use of the variable with the inferred region");
+        stale
+    };
+    renewal.vanishing.iter().map(stale).collect()
+}
+
+const OLD: &str = "The specification is out of date: the array and its uses have a new layout";
+
+/// Returns the findings for the specifications of a file that must be replaced by inferred specifications.
+fn expanded(
+    session: &Session<'_, Check>,
+    file: &FileComments,
+    outcomes: &UseOutcomes<'_>,
+    is_renewed: &dyn Fn(usize) -> bool,
+) -> Vec<Finding> {
+    let mut old: HashSet<(&Path, LineColumn, &str)> = HashSet::new();
+    for (number, comment) in file.comments.iter().enumerate() {
+        for claim in comment.claims.iter().filter(|claim| outcomes.is_old(comment, claim)) {
+            if let Some(read) = claim.read.as_ref().filter(|_| !is_renewed(number)) {
+                old.insert((&read.root.path, read.root.start, &read.name));
+            }
+        }
+    }
+    if old.is_empty() {
+        return Vec::new();
+    }
+    let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
+    let is_old = |root: &Location, name: &str| old.contains(&(root.path.as_path(), root.start, name));
+    let result = session.ask(|check, context| check.check(&view, context, Some(&is_old)));
+    result.findings.iter().filter(|finding| is_about_code(finding)).map(out_of_date).collect()
+}
+
+/// Returns whether a finding reports a mismatch between the code and its specification comment.
+fn is_about_code(finding: &Finding) -> bool {
+    let about = [
+        &rules::INVALID_DIMENSION,
+        &rules::REGION_DIFFERS,
+        &rules::OTHER_LOOP_VARIABLE,
+        &rules::FIXED_INDEX_DIFFERS,
+        &rules::MISSING_READ_ONCE,
+        &rules::REPEATED_READ,
+        &rules::KIND_DIFFERS,
+        &rules::NOT_SPECIFIABLE,
+    ];
+    about.iter().any(|rule| rule.code == finding.rule.code)
+}
+
+fn inferred(finding: &Finding) -> Vec<&str> {
+    finding.inferred().collect()
+}
+
+fn out_of_date(finding: &Finding) -> Finding {
+    let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OLD);
+    stale.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
+    let inferred = inferred(finding);
+    stale.fix.clone_from(&finding.fix);
+    if inferred.is_empty() {
+        stale.remark("No automatic fix: no specification can describe the new reads");
+    } else if stale.fix.is_none() {
+        stale.remark(NOT_EDITABLE);
+    }
+    stale.notes.extend(inferred.into_iter().map(|text| Note::Inferred(text.to_owned())));
+    stale
+}
+
+/// Returns the text of a file after changes to its comments.
+///
+/// # Errors
+///
+/// If the changes would affect more than comments.
+pub fn rewritten(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
+    let (path, original) = (view.path(), view.bytes());
+    let fixed = edit::change(original, changes);
+    if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
+        anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
+    }
+    Ok(fixed)
+}
+
+/// Collects the fixes of the findings, by file.
+pub fn changes(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
+    let mut by_file: BTreeMap<&PathBuf, Vec<&LineChange>> = BTreeMap::new();
+    for finding in findings {
+        let changes = finding.fix.iter().flat_map(|fix| &fix.changes);
+        by_file.entry(&finding.location.path).or_default().extend(changes);
+    }
+    let changed = by_file.into_iter().filter(|(_, changes)| !changes.is_empty());
+    changed.map(|(path, changes)| (path.clone(), edit::in_turn(changes.into_iter()))).collect()
+}

@@ -1,0 +1,162 @@
+//! Collects the array references of one assignment. A section on the right side becomes an offset from the origin.
+
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, assignment_of, is_statement_function};
+use camfort_semantics::names::PartClass;
+use camfort_syntax::intrinsics::ResultShape;
+use camfort_syntax::visit::{Access, Visitor, walk_expression, walk_reference};
+use camfort_syntax::{Expression, ExpressionKind, Identifier, Reference};
+
+use super::model::{ElementRead, inquiry, origin, plus, triplet};
+use super::region::GuardedRegion;
+use super::values::UnitValues;
+use crate::affine::{SymbolicSubscript, TextualSum};
+use crate::collect::span_of;
+use crate::snapshot::Provenance;
+
+/// A variable with the subscripts of all its parts: `a%b` and `i, :` for `a(i)%b`.
+pub(super) struct Designator {
+    pub name: String,
+    pub subscripts: Vec<SymbolicSubscript>,
+    /// The declared bounds of each dimension, where they are constant.
+    pub bounds: Vec<SymbolicSubscript>,
+    pub place: Provenance,
+}
+
+impl Designator {
+    /// Evaluates a reference, unless it calls a function. An unknown name with a list counts as an array.
+    pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition, reference: &Reference) -> Option<Self> {
+        let (file, id) = (values.file, values.flow.statements[position]);
+        let classes = file.resolved.classify(file.tree, id, reference);
+        let shapes = file.resolved.shapes(file.tree, id, reference);
+        let whole = SymbolicSubscript::Section(None, None, None);
+        let (mut names, mut subscripts, mut bounds) = (Vec::new(), Vec::new(), Vec::new());
+        for ((part, class), shape) in reference.parts.iter().zip(classes).zip(shapes) {
+            let symbol = values.symbol(position, part.name.name).filter(|_| names.is_empty());
+            names.push(file.text(symbol.map_or(part.name.name, |symbol| file.resolved.symbol(symbol).name)));
+            match (class, part.lists.first()) {
+                (PartClass::Array { .. } | PartClass::Unknown, Some(list)) => {
+                    subscripts.extend(list.items.iter().map(|item| values.subscript(position, item)));
+                }
+                (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| whole.clone())),
+                (PartClass::Scalar | PartClass::Substring | PartClass::Constant | PartClass::Unknown, _) => {}
+                _ => return None,
+            }
+            bounds.extend(shape.iter().flat_map(|shape| &shape.bounds).map(|one| {
+                SymbolicSubscript::Section(
+                    one.lower.map(TextualSum::constant),
+                    one.upper.map(TextualSum::constant),
+                    None,
+                )
+            }));
+            bounds.resize(subscripts.len(), whole.clone());
+        }
+        Some(Designator { name: names.join("%"), subscripts, bounds, place: file.place(span_of(reference)) })
+    }
+
+    fn bound(&self, written: Option<&TextualSum>, function: &str, dimension: usize) -> TextualSum {
+        written.cloned().unwrap_or_else(|| TextualSum::atom(inquiry(function, &self.name, dimension)))
+    }
+
+    /// Returns the subscripts with LBOUND and UBOUND in place of the omitted bounds.
+    pub(super) fn indices(&self) -> Vec<SymbolicSubscript> {
+        let complete = |(at, subscript): (usize, &SymbolicSubscript)| {
+            let SymbolicSubscript::Section(first, last, stride) = subscript else { return subscript.clone() };
+            triplet(self.bound(first.as_ref(), "lbound", at), self.bound(last.as_ref(), "ubound", at), stride.clone())
+        };
+        self.subscripts.iter().enumerate().map(complete).collect()
+    }
+
+    /// Returns the dimension, the first index and the stride of each triplet.
+    fn triplets(&self) -> impl Iterator<Item = (usize, Option<&TextualSum>, TextualSum)> {
+        self.subscripts.iter().enumerate().filter_map(|(dimension, subscript)| {
+            let SymbolicSubscript::Section(first, _, stride) = subscript else { return None };
+            Some((dimension, first.as_ref(), stride.clone().unwrap_or_else(|| TextualSum::constant(1))))
+        })
+    }
+
+    /// Returns the indices of the element that an elementwise assignment reads for the origin of `target`.
+    fn indices_for(&self, target: &Designator) -> Vec<SymbolicSubscript> {
+        let mut indices = self.indices();
+        let is_known = |bounds: &SymbolicSubscript| matches!(bounds, SymbolicSubscript::Section(Some(_), ..));
+        for ((own, first, stride), (other, start, step)) in self.triplets().zip(target.triplets()) {
+            let factor =
+                if stride == step { Some(1) } else { stride.as_constant().filter(|_| step.as_constant() == Some(1)) };
+            let Some(factor) = factor else { continue };
+            let mut index = TextualSum::atom(origin(other));
+            // Two whole dimensions are assumed to start at the same index, unless their declarations are known.
+            if first.or(start).is_some()
+                || factor != 1
+                || is_known(&self.bounds[own]) && is_known(&target.bounds[other])
+            {
+                let distance = plus(&index, -1, &target.bound(start, "lbound", other));
+                index = plus(&self.bound(first, "lbound", own), factor, &distance);
+            }
+            indices[own] = SymbolicSubscript::Index(index);
+        }
+        indices
+    }
+}
+
+/// An assignment, with its indices in terms of the loop counters.
+pub(super) struct EvaluatedAssignment {
+    pub target: Designator,
+    pub region: GuardedRegion,
+    /// The array references on the right side, without those inside subscripts.
+    pub reads: Vec<(ElementRead, Provenance)>,
+    /// The scalar assignments whose values the right side uses.
+    pub sources: Vec<FlowPosition>,
+}
+
+impl EvaluatedAssignment {
+    /// Evaluates the statement at a position, if it is an assignment.
+    pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Option<Self> {
+        let (target, value, _) = assignment_of(&values.statement(position).kind)?;
+        if is_statement_function(values.file.resolved, values.flow.statements[position], target) {
+            return None;
+        }
+        let (target, region) = (Designator::new(values, position, target)?, GuardedRegion::new(values, position));
+        let found = EvaluatedAssignment { target, region, reads: Vec::new(), sources: Vec::new() };
+        let mut collector = ReadCollector { values, position, is_elementwise: true, found };
+        collector.expression(value, Access::Read);
+        Some(collector.found)
+    }
+}
+
+struct ReadCollector<'v, 't> {
+    values: &'v UnitValues<'t>,
+    position: FlowPosition,
+    /// Whether the elements of the current operand correspond to those of the target.
+    is_elementwise: bool,
+    found: EvaluatedAssignment,
+}
+
+impl<'t> Visitor<'t> for ReadCollector<'_, 't> {
+    fn name(&mut self, _: Identifier, _: Access) {}
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        let ReadCollector { values, position, .. } = *self;
+        if let Some(used) = values.use_of(position, reference) {
+            let assignments = values.definitions(used).filter(|one| one.kind == DefinitionKind::Assigned);
+            self.found.sources.extend(assignments.map(|one| one.position));
+        } else if let Some(array) = Designator::new(values, position, reference) {
+            let indices = if self.is_elementwise { array.indices_for(&self.found.target) } else { array.indices() };
+            if !indices.is_empty() {
+                self.found.reads.push((ElementRead { name: array.name, indices, region: 0 }, array.place));
+            }
+        } else if !values.context(position).is_inquiry(reference) {
+            let symbol = reference.parts.first().and_then(|part| values.symbol(position, part.name.name));
+            let interface = symbol.and_then(|symbol| values.file.resolved.symbol(symbol).kind.interface());
+            let intrinsic = values.context(position).intrinsic(reference);
+            self.is_elementwise &= interface.is_some_and(|interface| interface.is_elemental)
+                || intrinsic.is_some_and(|(function, _)| function.shape == ResultShape::Elemental);
+            walk_reference(self, reference, access);
+        }
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        let outer = self.is_elementwise;
+        self.is_elementwise &= !matches!(expression.kind, ExpressionKind::ArrayConstructor { .. });
+        walk_expression(self, expression, access);
+        self.is_elementwise = outer;
+    }
+}

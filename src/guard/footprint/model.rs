@@ -1,0 +1,193 @@
+//! Footprints as plain data, and the substitution of their indices.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::affine::{SumText, SymbolicSubscript, TextualSum, replace_names};
+use crate::snapshot::{Provenance, list};
+
+/// The footprints of a program unit, with the facts that are needed to compare them.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct UnitFootprints {
+    /// A hash of the unit's statements in each configuration of the preprocessor.
+    pub(super) texts: BTreeSet<u128>,
+    pub(super) all: Vec<Footprint>,
+    /// The values of the named constants in the footprints.
+    pub(super) constants: BTreeMap<String, i64>,
+    /// The bounds of the arrays that the unit mentions, as far as they are known.
+    pub(super) bounds: BTreeMap<String, Vec<SymbolicSubscript>>,
+    /// The local arrays that only assignments define.
+    pub(super) temporaries: BTreeSet<String>,
+}
+
+/// The kind of statement that a footprint describes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum FootprintKind {
+    Assignment,
+    /// A declaration or an allocation. The range holds the bounds, and there are no reads.
+    Bounds,
+    /// A procedure reference. Each argument is a read, with the dummy argument as its name and the value as its index.
+    Call,
+}
+
+/// The elements that one statement writes and reads.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Footprint {
+    pub kind: FootprintKind,
+    /// The variable or procedure, without subscripts: `grid%t`.
+    pub target: String,
+    /// The values of each origin over all iterations.
+    pub range: Vec<SymbolicSubscript>,
+    /// The subscripts of the target in terms of the loop variables. Messages show them in place of the origins.
+    pub written: Vec<SymbolicSubscript>,
+    /// The loop of each dimension, if it has one.
+    pub loops: Vec<Provenance>,
+    pub reads: BTreeMap<ElementRead, Provenance>,
+    /// A hash of the conditions that the range does not express, or 0 if there are none.
+    pub region: u64,
+    pub place: Provenance,
+}
+
+/// An element or section that flows into an assignment.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct ElementRead {
+    pub name: String,
+    pub indices: Vec<SymbolicSubscript>,
+    /// The region of the scalar assignment that reads the element, or 0 if it is the footprint's own.
+    pub region: u64,
+}
+
+impl ElementRead {
+    pub(super) fn map(&self, change: impl Fn(&SymbolicSubscript) -> SymbolicSubscript) -> Self {
+        ElementRead { name: self.name.clone(), indices: self.indices.iter().map(change).collect(), region: self.region }
+    }
+
+    pub(super) fn text(&self) -> String {
+        format!("{}{}", self.name, list(Some(&self.indices)))
+    }
+}
+
+impl Footprint {
+    /// Replaces atoms in all indices.
+    pub(super) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
+        let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
+        self.range.iter_mut().chain(&mut self.written).for_each(|index| *index = change(index));
+        self.reads = self.reads.iter().map(|(read, place)| (read.map(change), place.clone())).collect();
+    }
+
+    /// Returns the reads for a comparison with `other`. An origin that has a single value in either footprint is
+    /// replaced by that value, so that a peeled iteration has the same reads as its loop.
+    pub(super) fn reads_beside(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
+        let value = |(dimension, (own, other)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
+            let single = [own, other].into_iter().find(|range| is_single(range));
+            single.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin(dimension))))
+        };
+        let values: Vec<_> = self.range.iter().zip(&other.range).enumerate().map(value).collect();
+        self.reads.iter().map(|(read, place)| (read.map(|index| at_origins(index, &values)), place.clone())).collect()
+    }
+
+    /// Returns the names of the arrays that are read.
+    pub(super) fn arrays(&self) -> BTreeSet<&str> {
+        self.reads.keys().map(|read| read.name.as_str()).collect()
+    }
+}
+
+/// Returns the atom for the origin of a dimension, counted from 0.
+pub(super) fn origin(dimension: usize) -> String {
+    format!("$o{dimension}")
+}
+
+/// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.
+pub(super) fn inquiry(function: &str, array: &str, dimension: usize) -> String {
+    format!("{function}({array},{})", dimension + 1)
+}
+
+/// Returns `sum + factor * other`, which is one atom if a number overflows.
+pub(super) fn plus(sum: &TextualSum, factor: i64, other: &TextualSum) -> TextualSum {
+    let opaque = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(other)));
+    sum.clone().checked_add_multiple(other, factor).unwrap_or_else(opaque)
+}
+
+/// Returns the text of a sum, in parentheses unless it is a number or an atom.
+pub(super) fn operand_text(sum: &TextualSum) -> String {
+    let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));
+    if is_atom || sum.as_constant().is_some() { SumText(sum).to_string() } else { format!("({})", SumText(sum)) }
+}
+
+/// Returns the indices `first:last:step`. A step of 1 or -1 is omitted, and the lower end then comes first.
+pub(super) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualSum>) -> SymbolicSubscript {
+    match step.as_ref().map_or(Some(1), TextualSum::as_constant) {
+        Some(1) => SymbolicSubscript::Section(Some(first), Some(last), None),
+        Some(-1) => SymbolicSubscript::Section(Some(last), Some(first), None),
+        _ => SymbolicSubscript::Section(Some(first), Some(last), step),
+    }
+}
+
+/// Returns the least and the greatest index of a range without gaps.
+pub(super) fn ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
+    match range {
+        SymbolicSubscript::Index(index) => Some((index, index)),
+        SymbolicSubscript::Section(Some(lower), Some(upper), None) => Some((lower, upper)),
+        SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
+    }
+}
+
+/// Returns whether a range has one index. An element of an index list, `cells([1:n])`, stands for many.
+fn is_single(range: &SymbolicSubscript) -> bool {
+    matches!(range, SymbolicSubscript::Index(index) if !index.atoms().any(|atom| atom.contains('[')))
+}
+
+/// Returns the union of two ranges, if one continues the other.
+pub(super) fn continued(one: &SymbolicSubscript, other: &SymbolicSubscript) -> Option<SymbolicSubscript> {
+    let (one, other) = (ends(one)?, ends(other)?);
+    let (low, high) =
+        [(one, other), (other, one)].into_iter().find(|(low, high)| high.0.distance_from(low.1) == Some(1))?;
+    Some(triplet(low.0.clone(), high.1.clone(), None))
+}
+
+/// Replaces atoms, and names inside the other atoms.
+fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
+    sum.terms().fold(TextualSum::constant(sum.constant_term()), |result, (atom, coefficient)| {
+        let inside = || TextualSum::atom(replace_names(atom, &|name| value(name).as_ref().map(operand_text)));
+        plus(&result, coefficient, &value(atom).unwrap_or_else(inside))
+    })
+}
+
+/// Replaces atoms in an index, or in the bounds and the stride of a section.
+pub(super) fn substituted_subscript(
+    subscript: &SymbolicSubscript,
+    value: &dyn Fn(&str) -> Option<TextualSum>,
+) -> SymbolicSubscript {
+    let mut result = subscript.map(&|sum| substituted(sum, value));
+    if let SymbolicSubscript::Section(.., Some(stride)) = &mut result {
+        *stride = substituted(stride, value);
+    }
+    result
+}
+
+/// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
+pub(super) fn swept(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
+    let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
+        return substituted_subscript(subscript, &|name| values.upper().filter(|_| name == atom).cloned());
+    };
+    let factor = |sum: &TextualSum| sum.terms().find(|(name, _)| *name == atom).map_or(0, |(_, factor)| factor);
+    let at = |sum: &TextualSum, value| plus(sum, factor(sum), &plus(value, -1, &TextualSum::atom(atom.to_owned())));
+    let linear = match subscript {
+        SymbolicSubscript::Index(index) if factor(index) != 0 => {
+            let step = plus(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
+            triplet(at(index, first), at(index, last), Some(step))
+        }
+        SymbolicSubscript::Section(Some(lower), Some(upper), stride) => SymbolicSubscript::Section(
+            Some(at(lower, if factor(lower) > 0 { first } else { last })),
+            Some(at(upper, if factor(upper) > 0 { last } else { first })),
+            stride.clone(),
+        ),
+        _ => subscript.clone(),
+    };
+    substituted_subscript(&linear, &|name| (name == atom).then(|| TextualSum::atom(format!("[{values}]"))))
+}
+
+/// Returns the indices that a subscript takes while each origin runs through its values.
+pub(super) fn at_origins(subscript: &SymbolicSubscript, values: &[SymbolicSubscript]) -> SymbolicSubscript {
+    let dimensions = values.iter().enumerate();
+    dimensions.fold(subscript.clone(), |result, (dimension, values)| swept(&result, &origin(dimension), values))
+}

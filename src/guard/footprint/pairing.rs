@@ -1,0 +1,128 @@
+//! Pairs the old and new footprints of one target. Text and order are poor guides, because a refactoring changes both.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use camfort_source::limits;
+
+use super::model::{Footprint, FootprintKind, continued};
+use crate::affine::SymbolicSubscript;
+
+/// The maximum number of changed footprints of one target that are all compared with each other.
+const MAX_CANDIDATES: usize = 64;
+
+/// The footprints of one target in both versions.
+#[derive(Default)]
+pub(super) struct TargetFootprints {
+    pub old: Vec<Footprint>,
+    pub new: Vec<Footprint>,
+}
+
+impl TargetFootprints {
+    /// Removes the footprints that have a counterpart, and returns the pairs that may differ as (old, new).
+    pub(super) fn take_pairs(&mut self) -> Vec<(Footprint, Footprint)> {
+        let mut pairs = self.take_unchanged();
+        let is_large = limits::exceeds!(self.old.len().max(self.new.len()), MAX_CANDIDATES);
+        if !is_large {
+            join_adjacent(&mut self.old);
+            join_adjacent(&mut self.new);
+            pairs.extend(self.take_unchanged());
+        }
+        let reach = if is_large { 1 } else { MAX_CANDIDATES };
+        let mut candidates = Vec::new();
+        for (was, old) in self.old.iter().enumerate() {
+            for (now, new) in self.new.iter().enumerate().take(was + reach + 1).skip(was.saturating_sub(reach)) {
+                candidates.extend(similarity(old, new).map(|score| (Reverse(score), was, now)));
+            }
+        }
+        candidates.sort_unstable();
+        let mut old: Vec<_> = self.old.drain(..).map(Some).collect();
+        let mut new: Vec<_> = self.new.drain(..).map(Some).collect();
+        for (_, was, now) in candidates {
+            if old[was].is_some() && new[now].is_some() {
+                pairs.extend(old[was].take().zip(new[now].take()));
+            }
+        }
+        self.old.extend(old.into_iter().flatten());
+        self.new.extend(new.into_iter().flatten());
+        self.old.truncate(MAX_CANDIDATES);
+        self.new.truncate(MAX_CANDIDATES);
+        pairs
+    }
+
+    /// Removes the footprints that are equal in both versions. A condition may be rewritten, but a footprint must not
+    /// move between two regions that both versions have. Returns the pairs whose conditions differ.
+    fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
+        self.take_equal(&Some);
+        let regions = |all: &[Footprint]| all.iter().map(|one| one.region).collect::<BTreeSet<_>>();
+        let shared = &regions(&self.old) & &regions(&self.new);
+        self.take_equal(&|region| (shared.len() > 1 && shared.contains(&region)).then_some(region))
+    }
+
+    fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>) -> Vec<(Footprint, Footprint)> {
+        let key = |one: &Footprint| {
+            (region(one.region), one.range.clone(), Vec::from_iter(one.reads_beside(one).into_keys()))
+        };
+        let mut unmatched: BTreeMap<_, VecDeque<_>> = BTreeMap::new();
+        for (at, old) in self.old.drain(..).enumerate() {
+            unmatched.entry(key(&old)).or_default().push_back((at, old));
+        }
+        let mut pairs = Vec::new();
+        for new in std::mem::take(&mut self.new) {
+            match unmatched.get_mut(&key(&new)).and_then(VecDeque::pop_front) {
+                Some((_, old)) => pairs.push((old, new)),
+                None => self.new.push(new),
+            }
+        }
+        self.old.extend(unmatched.into_values().flatten().collect::<BTreeMap<_, _>>().into_values());
+        pairs
+    }
+}
+
+/// Returns a score that grows with the likeness of two footprints, or `None` if they are unrelated.
+fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
+    let elements =
+        |one: &Footprint, other| one.reads_beside(other).into_keys().map(|read| (read.name, read.indices)).collect();
+    let reads = percent_shared(&elements(old, new), &elements(new, old));
+    let arrays = percent_shared(&old.arrays(), &new.arrays());
+    let range = percent_shared(&old.range.iter().enumerate().collect(), &new.range.iter().enumerate().collect());
+    let region = if old.region == new.region { 100 } else { 0 };
+    let is_related = match new.kind {
+        FootprintKind::Call => reads >= 50 || region > 0 && (reads > 0 || new.reads.len() == 1),
+        FootprintKind::Assignment | FootprintKind::Bounds => arrays >= 50 || region > 0 && (arrays > 0 || range == 100),
+    };
+    (is_related && old.range.len() == new.range.len()).then_some(reads + arrays + range + 2 * region)
+}
+
+fn percent_shared<T: Ord>(one: &BTreeSet<T>, other: &BTreeSet<T>) -> usize {
+    (200 * one.intersection(other).count()).checked_div(one.len() + other.len()).unwrap_or(100)
+}
+
+/// Joins the assignments that read alike and write adjacent ranges, as after a loop was split or peeled.
+fn join_adjacent(all: &mut Vec<Footprint>) {
+    for mut next in std::mem::take(all) {
+        while let Some((at, both)) = all.iter().enumerate().find_map(|(at, one)| Some((at, joined(one, &next)?))) {
+            all.remove(at);
+            next = both;
+        }
+        all.push(next);
+    }
+}
+
+fn joined(one: &Footprint, other: &Footprint) -> Option<Footprint> {
+    let (dimension, union) = adjacent_union(one, other)?;
+    let mut both =
+        [one, other].into_iter().find(|part| matches!(part.range[dimension], SymbolicSubscript::Section(..)))?.clone();
+    both.range[dimension] = union;
+    (one.reads_beside(other) == other.reads_beside(one)).then_some(both)
+}
+
+/// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
+/// one range continues the other.
+pub(super) fn adjacent_union(one: &Footprint, other: &Footprint) -> Option<(usize, SymbolicSubscript)> {
+    let is_alike =
+        one.kind == FootprintKind::Assignment && one.region == other.region && one.range.len() == other.range.len();
+    let mut differing = one.range.iter().zip(&other.range).enumerate().filter(|(_, (left, right))| left != right);
+    let (dimension, (left, right)) = differing.next().filter(|_| is_alike && differing.next().is_none())?;
+    Some((dimension, continued(left, right)?))
+}

@@ -1,0 +1,269 @@
+//! Computes the footprints of the units of a file.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::{FlowPosition, own_statements};
+use camfort_semantics::names::SymbolId;
+use camfort_source::limits;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Reference, StatementKind, UnitKind};
+
+use super::assignment::{Designator, EvaluatedAssignment};
+use super::model::{ElementRead, Footprint, FootprintKind, UnitFootprints, origin, plus, substituted_subscript, swept};
+use super::region::GuardedRegion;
+use super::values::{UnitValues, as_counter, counter_atom, counters_in};
+use crate::affine::{SymbolicSubscript, TextualSum, names_in, shifted};
+use crate::branches::builds;
+use crate::record::FileRecorder;
+use crate::snapshot::{Provenance, UnitSnapshot, own_name};
+
+/// The maximum number of scalar assignments that are followed from one assignment.
+const MAX_SOURCES: usize = 256;
+/// The length of text beyond which the counters in an index are not replaced. Each replacement may multiply it.
+const MAX_INDEX_LENGTH: usize = 1024;
+
+/// An array of a file: the symbol of its first name, and all its names.
+type FileArray = (Option<SymbolId>, String);
+
+/// Adds the footprints of a file to its units. A statement is taken from the first configuration that compiles it.
+pub(crate) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
+    let mut by_name: BTreeMap<String, UnitFootprints> = BTreeMap::new();
+    for view in builds(view) {
+        for (name, found) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
+            let unit = by_name.entry(name).or_default();
+            let known: BTreeSet<_> = unit.all.iter().map(|footprint| footprint.place.0.clone()).collect();
+            unit.all.extend(found.all.into_iter().filter(|footprint| !known.contains(&footprint.place.0)));
+            unit.texts.extend(found.texts);
+            unit.temporaries.extend(found.temporaries);
+            unit.constants = found.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
+            unit.bounds = found.bounds.into_iter().chain(std::mem::take(&mut unit.bounds)).collect();
+        }
+    }
+    units.iter_mut().for_each(|unit| unit.footprints = by_name.remove(&unit.name).map(Box::new));
+}
+
+/// Returns the scalar dummy arguments that occur in the bounds of a unit's arrays, loops or sections.
+pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
+    let declared = unit.arrays.iter().flat_map(|array| array.bounds.iter());
+    let loops = unit.statements.iter().flat_map(|statement| &statement.loops).map(|one| &*one.bounds);
+    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+    let subscripts = uses.flat_map(|used| used.subscripts.as_deref().unwrap_or_default());
+    let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
+    let texts: BTreeSet<String> = declared.chain(loops).chain(sections).map(ToString::to_string).collect();
+    let names: BTreeSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
+    let is_array = |dummy: &str| unit.arrays.iter().any(|array| own_name(&array.array) == dummy);
+    unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
+}
+
+fn of_configuration(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
+    let (mut shapes, mut units) = (BTreeMap::new(), Vec::new());
+    for (unit, statements) in own_statements(file.tree).into_iter_enumerated() {
+        if statements.is_empty() || file.tree.units[unit].kind == UnitKind::InterfaceBody {
+            continue;
+        }
+        let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked(id, Vec::new())).collect();
+        let values = UnitValues::new(file, unit, statements);
+        let found = UnitFootprints { texts: BTreeSet::from([fnv1a(&text)]), ..UnitFootprints::default() };
+        let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), found };
+        values.flow.statements.indices().for_each(|position| recorder.statement(position));
+        recorder.assignments();
+        units.push((unit, recorder.arrays, UnitFootprints { constants: values.constants.take(), ..recorder.found }));
+    }
+    for (_, arrays, found) in &mut units {
+        for array in arrays.iter() {
+            let only = shapes.get(array).filter(|all| all.len() == 1).and_then(BTreeSet::first);
+            found.bounds.extend(only.map(|bounds| (array.1.clone(), bounds.clone())));
+        }
+    }
+    units.into_iter().map(|(unit, _, found)| (file.tree.unit_path(unit), found)).collect()
+}
+
+struct UnitRecorder<'v, 't> {
+    values: &'v UnitValues<'t>,
+    /// The bounds with which the file declares or allocates each array.
+    shapes: &'v mut BTreeMap<FileArray, BTreeSet<Vec<SymbolicSubscript>>>,
+    /// The arrays that the unit mentions.
+    arrays: BTreeSet<FileArray>,
+    found: UnitFootprints,
+}
+
+impl UnitRecorder<'_, '_> {
+    /// Records the declarations, allocations and calls of a statement.
+    fn statement(&mut self, position: FlowPosition) {
+        let (values, file) = (self.values, self.values.file);
+        let kind = &values.statement(position).kind;
+        for (entity, shape) in kind.shapes() {
+            let name = file.text(entity.name.name).to_owned();
+            // A component has no symbol, but a variable may have the same name.
+            let symbol = values
+                .symbol(position, entity.name.name)
+                .filter(|_| !file.is_in_type(values.flow.statements[position]));
+            self.found.temporaries.extend(symbol.filter(|&symbol| values.is_local(symbol)).map(|_| name.clone()));
+            let evaluate = |dimension| SymbolicSubscript::of_dimension(dimension, &|bound| values.sum(position, bound));
+            let subscripts: Vec<_> = shape.dimensions.iter().map(evaluate).collect();
+            let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
+            let is_fixed = variable.is_some_and(|variable| !variable.is_allocatable && !variable.is_pointer);
+            if is_fixed || subscripts.iter().any(|bounds| bounds.upper().is_some()) {
+                self.bounds(
+                    position,
+                    symbol,
+                    Designator { name, subscripts, bounds: Vec::new(), place: file.place(entity.span) },
+                );
+            }
+        }
+        walk_references(&file.tree.names, kind, &mut |reference, access| {
+            let variable = Designator::new(values, position, reference).filter(|_| access != Access::Called);
+            let Some(array) = variable else { return self.call(position, reference) };
+            let symbol = reference.parts.first().and_then(|part| values.symbol(position, part.name.name));
+            if !array.subscripts.is_empty() && self.arrays.insert((symbol, array.name.clone())) {
+                self.found.bounds.insert(array.name.clone(), array.bounds.clone());
+            }
+            if access == Access::Allocated && reference.arguments().next().is_some() {
+                self.bounds(position, symbol, array);
+            } else if access != Access::Deallocated && !matches!(kind.executed(), StatementKind::Assignment { .. }) {
+                self.found.temporaries.remove(&array.name);
+            }
+        });
+    }
+
+    fn bounds(&mut self, position: FlowPosition, symbol: Option<SymbolId>, array: Designator) {
+        let region = GuardedRegion::new(self.values, position);
+        let both = |one: &SymbolicSubscript| SymbolicSubscript::Section(Some(one.lower()), one.upper().cloned(), None);
+        let bounds: Vec<_> = array.subscripts.iter().map(both).collect();
+        let footprint = self.footprint(&array.name, &bounds, &region, Vec::new(), array.place);
+        self.shapes.entry((symbol, array.name)).or_default().insert(footprint.range.clone());
+        self.found.all.push(Footprint { kind: FootprintKind::Bounds, ..footprint });
+    }
+
+    fn call(&mut self, position: FlowPosition, reference: &Reference) {
+        let (values, file) = (self.values, self.values.file);
+        let ([part], None) = (reference.parts.as_slice(), values.context(position).intrinsic(reference)) else {
+            return;
+        };
+        let mut arguments = Vec::new();
+        for (number, item) in (1..).zip(reference.arguments()) {
+            let name = item.keyword.map_or_else(|| format!("{number}"), |keyword| file.text(keyword.name).to_owned());
+            let indices = vec![values.subscript(position, item)];
+            arguments.push((ElementRead { name, indices, region: 0 }, file.place(item.span)));
+        }
+        let region = GuardedRegion::new(values, position);
+        let footprint = self.footprint(file.text(part.name.name), &[], &region, arguments, file.place(part.name.span));
+        self.found.all.push(Footprint { kind: FootprintKind::Call, ..footprint });
+    }
+
+    /// Records the assignments to arrays, and those scalar assignments whose value flows into no other footprint.
+    fn assignments(&mut self) {
+        let positions = self.values.flow.statements.indices();
+        let all: BTreeMap<_, _> =
+            positions.filter_map(|at| Some((at, EvaluatedAssignment::new(self.values, at)?))).collect();
+        let (scalars, arrays): (Vec<_>, Vec<_>) = all.iter().partition(|(_, one)| one.target.subscripts.is_empty());
+        let (mut followed, mut found) = (BTreeSet::new(), BTreeMap::new());
+        for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
+            if !followed.contains(&root) {
+                let reads = self.reads_through_scalars(&all, root, &mut followed);
+                found
+                    .insert(root, self.footprint(&target.name, &target.indices(), region, reads, target.place.clone()));
+            }
+        }
+        self.found.all.extend(found.into_values().filter(|one| !one.range.is_empty() || !one.reads.is_empty()));
+    }
+
+    /// Returns the reads that flow into the assignment `root`, and adds their statements to `followed`. A scalar that
+    /// is set later in the root's loop carries the reads of the previous iteration.
+    fn reads_through_scalars(
+        &self,
+        all: &BTreeMap<FlowPosition, EvaluatedAssignment>,
+        root: FlowPosition,
+        followed: &mut BTreeSet<FlowPosition>,
+    ) -> Vec<(ElementRead, Provenance)> {
+        let loops = &self.values.flow.loops;
+        let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.advance(-1));
+        let counter = self.values.active_counters(root).next().map(counter_atom).zip(step);
+        let previous = |atom: &str| {
+            counter
+                .as_ref()
+                .filter(|(own, _)| own == atom)
+                .map(|(own, by)| shifted(&TextualSum::atom(own.clone()), *by))
+        };
+        let (mut reads, mut seen, mut pending) = (Vec::new(), BTreeSet::new(), VecDeque::from([(root, false)]));
+        while let Some((position, is_carried)) = pending.pop_front()
+            && !limits::exceeds!(seen.len(), MAX_SOURCES)
+        {
+            let Some(source) = all.get(&position).filter(|_| seen.insert((position, is_carried))) else { continue };
+            followed.insert(position);
+            let region = if source.region.all == all[&root].region.all { 0 } else { source.region.all };
+            for (read, place) in &source.reads {
+                let read =
+                    if is_carried { read.map(|index| substituted_subscript(index, &previous)) } else { read.clone() };
+                reads.push((ElementRead { region, ..read }, place.clone()));
+            }
+            let carries = |next: FlowPosition| next > root && loops.innermost(next) == loops.innermost(root);
+            pending.extend(source.sources.iter().map(|&next| (next, is_carried || carries(next))));
+        }
+        reads
+    }
+
+    /// Builds the footprint of an assignment, by expressing the counters in the target's indices through the origins.
+    fn footprint(
+        &self,
+        target: &str,
+        indices: &[SymbolicSubscript],
+        region: &GuardedRegion,
+        reads: Vec<(ElementRead, Provenance)>,
+        place: Provenance,
+    ) -> Footprint {
+        let (values, file) = (self.values, self.values.file);
+        let origins = solved_for_origins(indices);
+        let counter = |atom: &str| values.counters.get(as_counter(atom)?);
+        let named = |atom: &str| Some(TextualSum::atom(file.text(counter(atom)?.name).to_owned()));
+        let without_counters = |index: &SymbolicSubscript, own: Option<usize>| {
+            let solved = |atom: &str| origins.get(atom).filter(|(at, _)| Some(*at) != own).map(|(_, sum)| sum.clone());
+            let mut index = substituted_subscript(index, &solved);
+            // The range of a counter depends only on earlier counters, so the last counter goes first.
+            let mut done = values.counters.len();
+            while let text = index.to_string()
+                && !limits::exceeds!(text.len(), MAX_INDEX_LENGTH)
+                && let Some(&last) = counters_in(&text).range(..done).next_back()
+                && let Some(range) = region.range(values, last)
+            {
+                let atom = counter_atom(last);
+                index = swept(&index, &atom, solved(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
+                done = last;
+            }
+            substituted_subscript(&index, &named)
+        };
+        let header = |index: &SymbolicSubscript| {
+            let counter = values.counters.get(counters_in(&index.to_string()).pop_last()?)?;
+            Some(file.place(values.statement(counter.header).span))
+        };
+        // If several statements read an element, the location nearest to the assignment is retained.
+        let reads = reads.into_iter().rev();
+        Footprint {
+            kind: FootprintKind::Assignment,
+            target: target.to_owned(),
+            range: indices.iter().enumerate().map(|(at, index)| without_counters(index, Some(at))).collect(),
+            written: indices.iter().map(|index| substituted_subscript(index, &named)).collect(),
+            loops: indices.iter().map(|index| header(index).unwrap_or_default()).collect(),
+            reads: reads.map(|(read, place)| (read.map(|index| without_counters(index, None)), place)).collect(),
+            region: region.others,
+            place,
+        }
+    }
+}
+
+/// Solves `origin = index` for the atom that varies fastest in each index, which is a counter or an element of an index
+/// list. Returns the dimension and the solution for each such atom.
+fn solved_for_origins(indices: &[SymbolicSubscript]) -> BTreeMap<String, (usize, TextualSum)> {
+    let mut solved = BTreeMap::new();
+    for (dimension, index) in indices.iter().enumerate() {
+        let SymbolicSubscript::Index(index) = index else { continue };
+        let varying = index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
+        if let Some((_, atom, sign @ (1 | -1))) = varying.max() {
+            let excess = plus(&TextualSum::atom(origin(dimension)), -1, index);
+            solved.entry(atom.clone()).or_insert((dimension, plus(&TextualSum::atom(atom.clone()), sign, &excess)));
+        }
+    }
+    solved
+}

@@ -1,0 +1,139 @@
+//! The conditions around a statement. A test of a loop counter, such as `if (k > 1)`, narrows the counter's range.
+
+use std::collections::BTreeMap;
+
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_semantics::flow::FlowPosition;
+use camfort_syntax::forms::unparenthesised;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
+
+use super::model::{continued, ends, plus, triplet};
+use super::values::{UnitValues, as_counter};
+use crate::affine::{SymbolicSubscript, TextualSum, shifted, text_of};
+
+/// The number of enclosing constructs, and of branches in each, that identify a region.
+const CONTEXT: usize = 16;
+/// The number of attempts to express a condition as a range, which is enough for four boundary rows in any order.
+const PASSES: usize = 4;
+
+/// The conditions under which a statement is executed.
+#[derive(Default)]
+pub(super) struct GuardedRegion {
+    /// The ranges of the counters that the conditions restrict.
+    narrowed: BTreeMap<usize, SymbolicSubscript>,
+    /// A hash of all conditions.
+    pub all: u64,
+    /// A hash of the conditions that restrict no range, or 0 if there are none.
+    pub others: u64,
+}
+
+impl GuardedRegion {
+    pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
+        let (tree, id) = (values.file.tree, values.flow.statements[position]);
+        let (mut region, mut tests) = (GuardedRegion::default(), Vec::new());
+        let around = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
+        for construct in around.take(CONTEXT).collect::<Vec<_>>().into_iter().rev() {
+            let headers = &tree.constructs[construct].headers;
+            let passed = &headers[..headers.partition_point(|&header| header < id)];
+            for header in &passed[passed.len().saturating_sub(CONTEXT)..] {
+                let (statement, is_taken) = (&tree.statements[*header], passed.last() == Some(header));
+                let Some(at) = values.flow.position(*header) else { continue };
+                if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
+                    add_conjuncts(&mut tests, at, condition, is_taken);
+                } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
+                    region.add(&values.context(at).text(statement.span), false);
+                }
+            }
+        }
+        if let StatementKind::If { condition, .. } = &tree.statements[id].kind {
+            add_conjuncts(&mut tests, position, condition, true);
+        }
+        // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
+        for pass in 1..=PASSES {
+            tests.retain(|&(at, condition, holds)| {
+                let restricted = region.restricted(values, at, condition, holds);
+                let is_postponed = restricted.is_none() && pass < PASSES;
+                if !is_postponed {
+                    region.add(&format!("{holds} {}", text_of(condition, &tree.names)), restricted.is_some());
+                }
+                region.narrowed.extend(restricted);
+                is_postponed
+            });
+        }
+        region
+    }
+
+    /// Returns the values that a counter takes in the region.
+    pub(super) fn range<'r>(&'r self, values: &'r UnitValues<'_>, counter: usize) -> Option<&'r SymbolicSubscript> {
+        self.narrowed.get(&counter).or_else(|| Some(&values.counters.get(counter)?.range))
+    }
+
+    /// Adds a condition to the hashes, which do not depend on the order of the conditions.
+    fn add(&mut self, condition: &str, is_in_range: bool) {
+        let hash = fnv1a(condition.as_bytes()) as u64;
+        self.all = self.all.wrapping_add(hash);
+        self.others = self.others.wrapping_add(if is_in_range { 0 } else { hash });
+    }
+
+    /// Returns the counter that a comparison restricts, with the range that remains.
+    fn restricted(
+        &self,
+        values: &UnitValues<'_>,
+        at: FlowPosition,
+        comparison: &Expression,
+        holds: bool,
+    ) -> Option<(usize, SymbolicSubscript)> {
+        use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
+        let ExpressionKind::Binary(operations) = &unparenthesised(comparison).kind else { return None };
+        if holds && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
+            let mut parts = operations.operands().map(|operand| self.restricted(values, at, operand, true));
+            let (counter, first) = parts.next()??;
+            let union = parts.try_fold(first, |union, part| continued(&union, &part.filter(|one| one.0 == counter)?.1));
+            return Some((counter, union?));
+        }
+        let [(operator, right)] = operations.rest.as_slice() else { return None };
+        let difference = plus(&values.sum(at, &operations.first), -1, &values.sum(at, right));
+        let (atom, sign) = difference.terms().max_by_key(|(atom, _)| as_counter(atom))?;
+        let counter = as_counter(atom).filter(|_| operator.is_relational() && matches!(sign, 1 | -1))?;
+        let limit = plus(&TextualSum::atom(atom.clone()), -sign, &difference);
+        let range = self.range(values, counter)?;
+        let (lower, upper) = ends(range)?;
+        let less = matches!(operator, Less | LessEqual | NotEqual) == holds;
+        let greater = matches!(operator, Greater | GreaterEqual | NotEqual) == holds;
+        let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != holds);
+        let (below, above) = if sign > 0 { (less, greater) } else { (greater, less) };
+        let (cut_below, cut_above) = if !below && !above {
+            return Some((counter, SymbolicSubscript::Index(limit)));
+        } else if below && above && lower == upper {
+            // The failed tests for other boundary rows say nothing more about this row.
+            return Some((counter, range.clone()));
+        } else if above && (!below || limit == *lower) {
+            (shifted(&limit, gap).distance_from(lower)?.max(0), 0)
+        } else if !above || limit == *upper {
+            (0, upper.distance_from(&shifted(&limit, -gap))?.max(0))
+        } else {
+            return None;
+        };
+        Some((counter, triplet(shifted(lower, cut_below), shifted(upper, -cut_above), None)))
+    }
+}
+
+/// Splits a condition into the tests that it implies, each with its position and its truth value.
+fn add_conjuncts<'t>(
+    tests: &mut Vec<(FlowPosition, &'t Expression, bool)>,
+    at: FlowPosition,
+    condition: &'t Expression,
+    holds: bool,
+) {
+    let (condition, conjunction) =
+        (unparenthesised(condition), if holds { BinaryOperator::And } else { BinaryOperator::Or });
+    if let ExpressionKind::Unary(UnaryOperator::Not, inner) = &condition.kind {
+        add_conjuncts(tests, at, inner, !holds);
+    } else if let ExpressionKind::Binary(operations) = &condition.kind
+        && operations.rest.iter().all(|(operator, _)| *operator == conjunction)
+    {
+        operations.operands().for_each(|operand| add_conjuncts(tests, at, operand, holds));
+    } else {
+        tests.push((at, condition, holds));
+    }
+}

@@ -1,0 +1,244 @@
+//! Evaluates the indices of a unit as sums over text, with index scalars replaced by their values.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_semantics::flow::{
+    Definition, DefinitionKind, FlowPosition, SsaValue, UnitFlow, Use, assignment_of, canonical, scalar_of, unit_flow,
+};
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::procedures::effects;
+use camfort_semantics::values::ExpressionContext;
+use camfort_source::limits;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::*;
+use rustc_hash::FxHashMap;
+
+use super::model::{operand_text, triplet};
+use crate::affine::{SumText, SymbolicSubscript, TextualSum, names_in, sum_with, text_of};
+use crate::record::FileRecorder;
+use crate::snapshot::list;
+
+/// The maximum length of the text that replaces a scalar. Repeated substitution could double it with each assignment.
+const MAX_VALUE_LENGTH: usize = 80;
+/// The maximum number of definitions that are followed from one use of a scalar.
+const MAX_DEFINITIONS: usize = 256;
+
+/// The variable of one counted loop.
+pub(super) struct Counter {
+    pub name: Name,
+    pub header: FlowPosition,
+    pub range: SymbolicSubscript,
+}
+
+/// Returns the atom for the counter with this index in [`UnitValues::counters`].
+pub(super) fn counter_atom(counter: usize) -> String {
+    format!("$c{counter}")
+}
+
+/// Returns the counter that an atom stands for.
+pub(super) fn as_counter(atom: &str) -> Option<usize> {
+    atom.strip_prefix("$c")?.parse().ok()
+}
+
+/// Returns the counters that occur anywhere in a text.
+pub(super) fn counters_in(text: &str) -> BTreeSet<usize> {
+    names_in(text).filter_map(as_counter).collect()
+}
+
+/// The loop counters and index scalars of a unit.
+pub(super) struct UnitValues<'t> {
+    pub file: &'t FileRecorder<'t>,
+    pub flow: UnitFlow,
+    /// The counters in source order.
+    pub counters: Vec<Counter>,
+    /// The named constants in the expressions that were evaluated.
+    pub constants: RefCell<BTreeMap<String, i64>>,
+    /// The value that each assignment to an index scalar stores.
+    assigned: FxHashMap<FlowPosition, TextualSum>,
+}
+
+impl<'t> UnitValues<'t> {
+    /// Evaluates the loop headers and scalar assignments of a unit in source order.
+    pub(super) fn new(file: &'t FileRecorder<'t>, unit: UnitId, statements: Vec<StatementId>) -> Self {
+        let FileRecorder { tree, resolved, .. } = *file;
+        let mut effects = effects(tree, resolved, &statements);
+        // The effects omit the scalars in loop bounds, allocations and most arguments.
+        for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
+            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+                let scalar = scalar_of(tree, resolved, id, reference).filter(|_| access != Access::Assigned);
+                let variable = scalar.and_then(|(symbol, components)| effects.variables.get(symbol, components));
+                effects.uses.extend(variable.map(|variable| Use { position, variable, flows: false }));
+            });
+        }
+        effects.uses.sort_unstable();
+        effects.uses.dedup_by_key(|used| (used.position, used.variable));
+        let flow = unit_flow(tree, resolved, unit, statements, effects);
+        let (counters, constants, assigned) = Default::default();
+        let mut values = UnitValues { file, flow, counters, constants, assigned };
+        for position in values.flow.statements.indices() {
+            values.open_loops(position);
+            values.assigned.extend(values.index_value(position).map(|value| (position, value)));
+        }
+        values
+    }
+
+    pub(super) fn statement(&self, position: FlowPosition) -> &'t Statement {
+        &self.file.tree.statements[self.flow.statements[position]]
+    }
+
+    pub(super) fn context(&self, position: FlowPosition) -> ExpressionContext<'t> {
+        let FileRecorder { tree, resolved, .. } = *self.file;
+        ExpressionContext { tree, resolved, statement: self.flow.statements[position], paper: false }
+    }
+
+    pub(super) fn symbol(&self, position: FlowPosition, name: Name) -> Option<SymbolId> {
+        let resolved = self.file.resolved;
+        resolved.symbol_at(self.flow.statements[position], name).map(|symbol| canonical(resolved, symbol))
+    }
+
+    fn open_loops(&mut self, header: FlowPosition) {
+        let kind = &self.statement(header).kind;
+        let mut open = |name, first, last, step: Option<&Expression>| {
+            let range = triplet(self.sum(header, first), self.sum(header, last), step.map(|by| self.sum(header, by)));
+            self.counters.push(Counter { name, header, range });
+        };
+        if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
+            && let Some(variable) = variable.as_name()
+        {
+            open(variable.name, lower, upper, step.as_deref());
+        } else if let StatementKind::Do { control: DoControl::Concurrent(concurrent), .. }
+        | StatementKind::Forall { header: concurrent, .. }
+        | StatementKind::ForallConstruct(concurrent) = kind
+        {
+            for ConcurrentControl { variable, lower, upper, step } in &concurrent.controls {
+                open(variable.name, lower, upper, step.as_ref());
+            }
+        }
+    }
+
+    /// Returns the counters of the loops around a position, innermost loop first.
+    pub(super) fn active_counters(&self, position: FlowPosition) -> impl Iterator<Item = usize> {
+        let loops = &self.flow.loops;
+        let before = |position: FlowPosition| self.counters.partition_point(|counter| counter.header < position);
+        let headers = loops.chain(loops.innermost(position)).map(|id| loops.loops[id].first);
+        headers.flat_map(move |header| before(header)..before(header + 1))
+    }
+
+    /// Returns the value that a statement assigns to an integer scalar, unless the name describes the value better.
+    fn index_value(&self, position: FlowPosition) -> Option<TextualSum> {
+        let (target, value, _) = assignment_of(&self.statement(position).kind)?;
+        let name = target.as_name()?.name;
+        self.file.resolved.symbol(self.symbol(position, name)?).type_.filter(|type_| type_.is_integer())?;
+        let sum = self.sum(position, value);
+        let text = SumText(&sum).to_string();
+        let is_recursive = names_in(&text).any(|other| other == self.file.text(name));
+        (!is_recursive && !limits::exceeds!(text.len(), MAX_VALUE_LENGTH)).then_some(sum)
+    }
+
+    /// Returns the index of the use of a scalar in the unit's effects.
+    pub(super) fn use_of(&self, position: FlowPosition, scalar: &Reference) -> Option<usize> {
+        let (symbol, components) =
+            scalar_of(self.file.tree, self.file.resolved, self.flow.statements[position], scalar)?;
+        let variable = self.flow.effects.variables.get(symbol, components)?;
+        self.flow.uses_at(position).find(|&used| self.flow.effects.uses[used].variable == variable)
+    }
+
+    /// Returns the definitions that reach a use.
+    pub(super) fn definitions(&self, used: usize) -> impl Iterator<Item = Definition> {
+        let reaching = self.flow.reaching_at_most(used, MAX_DEFINITIONS);
+        if reaching.is_none() {
+            limits::report!(MAX_DEFINITIONS);
+        }
+        reaching.into_iter().flatten().map(|one| self.flow.effects.definitions[one.definition])
+    }
+
+    /// Returns whether a variable has no value on entry to the unit.
+    pub(super) fn is_local(&self, symbol: SymbolId) -> bool {
+        let variable = self.file.resolved.symbol(symbol);
+        let is_own = self.flow.statements.last().is_some_and(|&id| self.file.resolved.scope_of(id) == variable.scope);
+        is_own && !(variable.is_dummy || variable.is_saved || variable.in_common || variable.use_associated)
+    }
+
+    /// Returns the value of an expression.
+    pub(super) fn sum(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
+        sum_with(expression, &self.file.tree.names, &|operand| {
+            let reference =
+                if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
+            let value = reference.and_then(|reference| self.scalar(position, reference));
+            value.unwrap_or_else(|| {
+                let text = reference.map(|reference| self.reference_text(position, reference));
+                let text = text.or_else(|| self.product_text(position, operand));
+                TextualSum::atom(text.unwrap_or_else(|| text_of(operand, &self.file.tree.names)))
+            })
+        })
+    }
+
+    /// Returns the value of a subscript or an argument.
+    pub(super) fn subscript(&self, position: FlowPosition, item: &Argument) -> SymbolicSubscript {
+        SymbolicSubscript::from_argument(item, &|expression| self.sum(position, expression))
+    }
+
+    fn reference_text(&self, position: FlowPosition, reference: &Reference) -> String {
+        let part_text = |part: &Part| {
+            let items = part.lists.iter().flat_map(|list| &list.items);
+            let items: Vec<_> = items.map(|item| self.subscript(position, item)).collect();
+            format!("{}{}", self.file.text(part.name.name), list(part.lists.first().map(|_| items.as_slice())))
+        };
+        reference.parts.iter().map(part_text).collect::<Vec<_>>().join("%")
+    }
+
+    fn product_text(&self, position: FlowPosition, product: &Expression) -> Option<String> {
+        let ExpressionKind::Binary(operations) = &product.kind else { return None };
+        let factor = |operand: &Expression| match operand_text(&self.sum(position, operand)) {
+            text if text.contains(['*', '/']) => format!("({text})"),
+            text => text,
+        };
+        operations.rest.iter().try_fold(factor(&operations.first), |text, (operator, operand)| match operator {
+            BinaryOperator::Multiply => Some(text + "*" + &factor(operand)),
+            BinaryOperator::Divide => Some(text + "/" + &factor(operand)),
+            BinaryOperator::Power => Some(text + "**" + &factor(operand)),
+            _ => None,
+        })
+    }
+
+    /// Returns the value of a counter or an index scalar. Any other name stands for itself.
+    fn scalar(&self, position: FlowPosition, reference: &Reference) -> Option<TextualSum> {
+        let name = reference.as_name()?.name;
+        if let Some(counter) = self.active_counters(position).find(|&counter| self.counters[counter].name == name) {
+            return Some(TextualSum::atom(counter_atom(counter)));
+        }
+        let symbol = self.symbol(position, name)?;
+        if let SymbolKind::Parameter(Some(value)) = self.file.resolved.symbol(symbol).kind {
+            self.constants.borrow_mut().insert(self.file.text(name).to_owned(), value);
+        }
+        let used = self.use_of(position, reference)?;
+        let is_overwritten = matches!(self.flow.values.all[self.flow.values.of_use[used]?], SsaValue::Defined(_));
+        (is_overwritten || self.is_local(symbol)).then(|| self.reaching_value(position, used))?
+    }
+
+    /// Returns the value that earlier assignments give to a use. A periodic index has several values: `{i-1|n}`.
+    fn reaching_value(&self, position: FlowPosition, used: usize) -> Option<TextualSum> {
+        let (mut values, mut is_passed) = (BTreeSet::new(), false);
+        for definition in self.definitions(used) {
+            match definition.kind {
+                DefinitionKind::Called | DefinitionKind::Passed if !definition.kills => is_passed = true,
+                DefinitionKind::Assigned if definition.position < position => {
+                    values.insert(self.assigned.get(&definition.position)?);
+                }
+                _ => return None,
+            }
+        }
+        let text = values.iter().map(|value| SumText(value).to_string()).collect::<Vec<_>>().join("|");
+        let counters = counters_in(&text);
+        // Bounds are often passed to callees without INTENT, which rarely change them. A number may be only a default.
+        let is_default = is_passed && values.iter().any(|value| value.as_constant().is_some());
+        if is_default || !counters.is_subset(&self.active_counters(position).collect()) {
+            return None;
+        }
+        match values.len() {
+            1 => values.pop_first().cloned(),
+            _ => (!counters.is_empty()).then(|| TextualSum::atom(format!("{{{text}}}"))),
+        }
+    }
+}

@@ -1,0 +1,70 @@
+//! `guard`: finds the array uses that were not updated after a change of an array's dimensions.
+//!
+//! When an array gains a dimension, two dimensions are swapped or a lower bound moves, every use must be updated. Guard
+//! compares each use before and after the change. For all other arrays, the `footprint` module shows which reads and
+//! ranges differ.
+//!
+//! - *snapshot*: a program reduced to its arrays and their uses, built from sources ([`ProgramRecorder`]) or from a
+//!   lock file ([`lock`]);
+//! - *layout*: the mapping from an array's old dimensions to its new ones, and the shift of their indices;
+//! - *use*: one reference to an array. It *follows* the change (is up to date) if it equals the old use, transformed by
+//!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
+//!   *changed unexpectedly* if the layout does not explain its change.
+//!
+//! Entry point: [`examine`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant. If they
+//! were rewritten, the inferred specifications decide. The specifications also reveal changes outside the subscripts.
+//!
+//! Because a subscript is a sum, the effect of a layout change on it can be computed arithmetically. This also works
+//! where there are no specifications: outside loops, in input and output, and in arguments.
+
+pub mod affected;
+mod affine;
+mod aligned;
+pub mod base;
+mod branches;
+mod calls;
+mod changes;
+mod collect;
+mod comments;
+mod compare;
+mod disambiguate;
+mod findings;
+pub mod fixes;
+mod footprint;
+mod layout;
+pub mod lock;
+mod matching;
+mod out_of_date;
+mod outcome;
+mod record;
+mod recording;
+mod region;
+mod repair;
+mod report;
+pub mod rules;
+#[cfg(all(test, feature = "schema"))]
+mod schema_tests;
+pub mod snapshot;
+mod spelling;
+mod statement;
+#[cfg(test)]
+mod tests;
+#[cfg(test)]
+#[path = "../../tests/common/timeout.rs"]
+mod timeout;
+mod variables;
+mod verdict;
+
+pub use comments::{CommentPlace, FileComments, RegionVariableId};
+pub use compare::{ProgramComparison, compare};
+pub use findings::{ArrayFindings, closing, groups};
+pub use footprint::{FootprintChange, FootprintComparison, UnitFootprints};
+pub use layout::Layout;
+pub use out_of_date::UseOutcomes;
+pub use outcome::{GuardOutcome, examine};
+pub use recording::{Guard, GuardOptions, ProgramRecorder, Recorded, RecordedFile, Sides};
+pub use repair::{NewSubscript, UseRepair};
+pub use report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+pub use snapshot::Snapshot;
+pub use spelling::{NameSpelling, ProgramSpellings, Speller};
+pub use variables::{NewText, Renewal, renewals};

@@ -1,0 +1,162 @@
+//! Decides whether a change of array dimensions has made a stencil specification out of date.
+//!
+//! A specification's claim about an array is *out of date* if it is wrong now, all uses of the array were updated
+//! correctly, and the claim would be right without the change. A claim that was already wrong is not reported.
+
+use std::collections::HashMap;
+use std::path::PathBuf;
+
+use camfort_diagnostics::Location;
+use camfort_math::region::{Budget, Component, IntegerSet, Interval, Scheme, Unf};
+use camfort_source::LineColumn;
+
+use super::comments::{CommentClaim, ReadArray, SpecificationComment};
+use super::compare::ProgramComparison;
+use super::layout::Layout;
+use super::region::{STEPS, in_dimensions};
+use super::report::UseClass;
+use camfort_stencil::infer::{Approximation, scheme};
+
+/// A file path with a line and column.
+type SourcePosition = (PathBuf, LineColumn);
+
+fn position(location: &Location) -> SourcePosition {
+    (location.path.clone(), location.start)
+}
+
+/// The results of a comparison, indexed by the statements and references of the new program.
+pub struct UseOutcomes<'c> {
+    statements: HashMap<SourcePosition, StatementOutcome>,
+    /// The change of dimensions for the array in each reference, keyed by the reference's position.
+    references: HashMap<SourcePosition, &'c Layout>,
+}
+
+/// The result of comparing the array uses of one statement with their old versions.
+#[derive(Clone, Copy)]
+struct StatementOutcome {
+    /// Whether all array uses in the statement were updated correctly.
+    follow: bool,
+    /// Whether the indices of an array in the statement were shifted.
+    shift: bool,
+}
+
+/// The effect of the program's change on the reads of one array that a specification comment names.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ReadChange {
+    /// The change affects no statement of the stencil computation.
+    Nothing,
+    /// Every use is up to date.
+    Follows {
+        /// The change of the array's dimensions.
+        layout: Layout,
+        /// Whether shifted indices may have changed the offsets relative to the left side of the assignment.
+        shift: bool,
+    },
+    /// At least one use was not updated correctly.
+    Otherwise,
+}
+
+impl<'c> UseOutcomes<'c> {
+    /// Indexes the array uses of a comparison by their source positions.
+    pub fn new(comparison: &'c ProgramComparison) -> Self {
+        let mut outcomes = UseOutcomes { statements: HashMap::new(), references: HashMap::new() };
+        for array in &comparison.arrays {
+            let shift = array.layout.shift.iter().any(|&shift| shift != 0);
+            for used in &array.uses {
+                if let Some(statement) = used.statement.location() {
+                    let outcome = outcomes
+                        .statements
+                        .entry(position(&statement))
+                        .or_insert(StatementOutcome { follow: true, shift: false });
+                    outcome.follow &= used.class == UseClass::Follows;
+                    outcome.shift |= shift;
+                }
+                if let Some(reference) = used.place.location() {
+                    outcomes.references.insert(position(&reference), &array.layout);
+                }
+            }
+        }
+        outcomes
+    }
+
+    /// Returns the effect of the program's change on the reads of one array in a stencil computation.
+    pub fn change(&self, read: &ReadArray) -> ReadChange {
+        let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root]);
+        let outcome: Vec<StatementOutcome> =
+            statements.filter_map(|statement| self.statements.get(&position(statement)).copied()).collect();
+        if outcome.is_empty() {
+            return ReadChange::Nothing;
+        }
+        if !outcome.iter().all(|outcome| outcome.follow) {
+            return ReadChange::Otherwise;
+        }
+        let layout = read.reads.iter().find_map(|(_, reference)| self.references.get(&position(reference)));
+        let rank = read.offsets.first().map_or(0, Vec::len);
+        ReadChange::Follows {
+            layout: layout.map_or_else(|| Layout::same(rank), |layout| (*layout).clone()),
+            shift: outcome.iter().any(|outcome| outcome.shift),
+        }
+    }
+
+    /// Returns whether a specification comment is out of date for the array in `claim`.
+    pub fn is_old(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
+        let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
+        match self.change(read) {
+            ReadChange::Follows { layout, shift } => was_right(comment, read, &layout, shift),
+            ReadChange::Nothing | ReadChange::Otherwise => false,
+        }
+    }
+}
+
+/// Returns whether a specification comment would match the reads if the array's dimensions had not changed. Only the
+/// dimensions that exist in both versions are compared.
+fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, shift: bool) -> bool {
+    let said = &comment.specification;
+    let is_of_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
+    let keeps_dimensions = layout.added().is_empty() && layout.dropped().is_empty();
+    // Adding or removing a dimension can change whether two reads are equal.
+    if !is_of_rank || (keeps_dimensions && said.read_once != read.read_once) {
+        return false;
+    }
+    let Some(meaning) = comment.meaning.as_ref().map(Unf::<Interval>::to_index) else { return false };
+    let is_beyond =
+        |scheme: &Scheme<IntegerSet>| scheme.components.iter().skip(layout.old_rank).any(|one| !one.is_every());
+    if meaning.schemes().iter().any(is_beyond) {
+        return false;
+    }
+    let kept = layout.kept();
+    let old: Vec<(usize, i64)> = kept.iter().map(|&(old, _)| (old, 0)).collect();
+    let new: Vec<(usize, i64)> = kept.iter().map(|&(_, new)| (new, 0)).collect();
+    let reads = Unf::new(layout.rank(), read.offsets.iter().map(scheme)).to_index();
+    let (Some(mut claimed), Some(code)) = (in_dimensions(&meaning, &old), in_dimensions(&reads, &new)) else {
+        return false;
+    };
+    if shift {
+        // A bound cannot be shifted, because it depends on the origin.
+        if said.approximation != Approximation::Exact {
+            return true;
+        }
+        // The lowest offsets give the shift between the code and the claim.
+        let by =
+            |at: usize| lowest(&code, at).zip(lowest(&claimed, at)).map_or(0, |(now, was)| now.saturating_sub(was));
+        let moves: Vec<(usize, i64)> = (0..kept.len()).map(|at| (at, by(at))).collect();
+        let Some(moved) = in_dimensions(&claimed, &moves) else { return false };
+        claimed = moved;
+    }
+    let is_inside = |one: &Unf<IntegerSet>, other: &Unf<IntegerSet>| {
+        one.uncovered(other, &mut Budget::new(STEPS)).map_or(true, |outside| outside.is_none())
+    };
+    let is_lower = said.approximation == Approximation::AtMost || is_inside(&claimed, &code);
+    let is_upper = said.approximation == Approximation::AtLeast || is_inside(&code, &claimed);
+    is_lower && is_upper
+}
+
+/// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension
+/// unconstrained.
+fn lowest(region: &Unf<IntegerSet>, dimension: usize) -> Option<i64> {
+    let of_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
+        Component::Within(set) => set.ranges().first().map(|range| range.0),
+        Component::Every => None,
+    };
+    region.schemes().iter().filter_map(of_scheme).min()
+}

@@ -1,0 +1,48 @@
+//! Compares two recorded versions of a program and computes all findings.
+
+use camfort_diagnostics::Finding;
+use camfort_project::analysis::Analysis;
+use camfort_project::workspace::Driver;
+use camfort_project::workspace::program::Program;
+
+use super::compare::{ProgramComparison, compare};
+use super::findings::{ArrayFindings, changed_footprints, groups};
+use super::fixes::Comments;
+use super::recording::{Guard, Sides};
+use super::repair;
+use super::spelling::Speller;
+use camfort_stencil::CheckOptions;
+
+/// The result of `guard`, without the findings that comments suppress.
+pub struct GuardOutcome {
+    /// The result for each array and use.
+    pub comparison: ProgramComparison,
+    /// The findings about the arrays and uses, grouped by array.
+    pub groups: Vec<ArrayFindings>,
+    /// The findings about changed reads and ranges.
+    pub footprints: Vec<Finding>,
+    /// The findings on specification comments that are out of date, with their fixes.
+    pub comments: Vec<Finding>,
+    /// The findings about unused `allow` comments for the G rules.
+    pub unused_allowances: Vec<Finding>,
+}
+
+/// Compares the old and new versions of a program. `program` is the new version, whose specification comments are
+/// checked with `options`.
+pub fn examine(driver: &Driver, sides: &mut Sides, program: &Program, options: CheckOptions) -> GuardOutcome {
+    let comparison = driver.install(|| compare(&mut sides.before.snapshot, &mut sides.now.snapshot));
+    let mut comments =
+        Comments { driver, program, options }.out_of_date(&sides.project, &sides.now.snapshot, &comparison);
+    for mark in comments.iter_mut().flat_map(|finding| &mut finding.marks) {
+        mark.label = sides.speller().sentence(&mark.label, &mark.location);
+    }
+    let speller = Speller { now: &sides.now.spellings, before: &sides.before.spellings };
+    let mut groups = groups(&comparison, speller);
+    repair::suggest(driver, &sides.project, &comparison, speller, groups.iter_mut().flat_map(|group| &mut group.uses));
+    let allowances = &mut sides.now.allowances;
+    comments.retain(|finding| !allowances.silence(finding, None));
+    let groups = groups.into_iter().map(|group| group.without(allowances)).collect();
+    let footprints = changed_footprints(&comparison, speller, allowances);
+    let unused_allowances = allowances.unused(|rule| rule.is_reported_by(Guard::NAME)).collect();
+    GuardOutcome { comparison, groups, footprints, comments, unused_allowances }
+}

@@ -1,0 +1,365 @@
+//! Extracts the units of an analysed file, with their arrays and uses.
+
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use std::collections::HashMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
+use camfort_source::Span;
+use camfort_syntax::*;
+use oxc_index::IndexVec;
+use thin_vec::ThinVec;
+
+use super::affine::{SymbolicSubscript, sum_of};
+use super::collect::UseCollector;
+use super::disambiguate::plain_name;
+use super::snapshot::{ArrayDeclaration, Pool, Provenance, StatementSnapshot, UnitSnapshot, exact};
+use camfort_stencil::infer::Inference;
+
+/// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
+/// contains the file's inferred specifications.
+pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
+    let recorder = FileRecorder::new(tree, resolved);
+    let of_unit = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
+        name: tree.unit_path(id),
+        kind: kind_name(unit.kind).to_owned(),
+        file: file.to_owned(),
+        dummies: dummies(tree, id),
+        arrays: Vec::new(),
+        statements: Arc::default(),
+        not_understood: 0,
+        footprints: None,
+        bound_dummies: Vec::new(),
+    };
+    let mut units: IndexVec<UnitId, UnitSnapshot> = tree.units.iter_enumerated().map(of_unit).collect();
+    let mut inferred = inference.computations.iter().peekable();
+    for id in tree.statements.indices() {
+        let mut computation = None;
+        while let Some(next) = inferred.next_if(|next| next.statement <= id) {
+            computation = (next.statement == id).then_some(next).or(computation);
+        }
+        let Some(unit) = tree.unit_of[id].and_then(|unit| units.get_mut(unit)) else { continue };
+        unit.not_understood += usize::from(matches!(tree.statements[id].kind, StatementKind::Unparsed(_)));
+        unit.arrays.extend(recorder.declarations(id));
+        let Some(mut statement) = recorder.statement(id) else { continue };
+        if let Some(computation) = computation {
+            let texts = computation.specifications.iter().map(|specification| specification.text.clone());
+            statement.specifications = exact(texts);
+            let reasons = computation.unspecified.iter();
+            let reasons = reasons.map(|array| (array.variable.clone(), array.reason.name().to_owned()));
+            statement.unspecified = exact(reasons);
+        }
+        Arc::make_mut(&mut unit.statements).push(statement);
+    }
+    let holds_nothing = |unit: &UnitSnapshot| {
+        unit.arrays.is_empty() && unit.statements.is_empty() && unit.dummies.is_empty() && unit.not_understood == 0
+    };
+    units.retain(|unit| !holds_nothing(unit));
+    units.iter_mut().for_each(|unit| Arc::make_mut(&mut unit.statements).shrink_to_fit());
+    units.into_iter().collect()
+}
+
+/// Returns the paths of a file and of its included files, each with the base offset of its text.
+fn paths(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
+    tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect()
+}
+
+fn kind_name(kind: UnitKind) -> &'static str {
+    match kind {
+        UnitKind::MainProgram => "program",
+        UnitKind::Module => "module",
+        UnitKind::Submodule => "submodule",
+        UnitKind::BlockData => "block data",
+        UnitKind::Template => "template",
+        UnitKind::Subroutine => "subroutine",
+        UnitKind::Function => "function",
+        UnitKind::ModuleProcedure => "module procedure",
+        UnitKind::InterfaceBody => "interface body",
+    }
+}
+
+fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
+    let Some(subprogram) = tree.subprogram(unit) else { return Vec::new() };
+    let name = |dummy: &DummyArgument| match dummy {
+        DummyArgument::Name(name) => tree.names.text(name.name).to_owned(),
+        DummyArgument::Star => "*".to_owned(),
+    };
+    subprogram.dummies.iter().map(name).collect()
+}
+
+/// Maps each COMMON variable, identified by its unit and name, to the name of its block.
+fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
+    let mut blocks = HashMap::new();
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let (StatementKind::Common(groups), Some(unit)) = (&statement.kind, tree.unit_of[id]) else { continue };
+        for group in groups {
+            let block = group.name.map_or("", |name| tree.names.text(name.name));
+            for entity in &group.entities {
+                blocks.insert((unit, entity.name.name), block.to_owned());
+            }
+        }
+    }
+    blocks
+}
+
+/// The context for recording the statements of a file.
+pub(super) struct FileRecorder<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    blocks: HashMap<(UnitId, Name), String>,
+    paths: Vec<(u32, Arc<PathBuf>)>,
+    /// The interned strings of all array uses in the file.
+    pub texts: Pool<str>,
+    /// The interned subscripts and array bounds.
+    pub subscripts: Pool<[SymbolicSubscript]>,
+    /// The interned loop bounds.
+    pub bounds: Pool<SymbolicSubscript>,
+}
+
+impl<'t> FileRecorder<'t> {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
+        FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds }
+    }
+
+    /// Returns whether a statement is part of the definition of a derived type.
+    pub(super) fn is_in_type(&self, id: StatementId) -> bool {
+        matches!(self.resolved.scope_kind(self.resolved.scope_of(id)), ScopeKind::Type(_))
+    }
+
+    /// Returns the source location of a span.
+    pub(super) fn place(&self, span: Span) -> Provenance {
+        let (_, start, end) = self.tree.source.texts.locate(span);
+        let at = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
+        Provenance(self.paths.get(at).map(|(_, path)| (path.clone(), start, end)))
+    }
+
+    pub(super) fn text(&self, name: Name) -> &str {
+        self.tree.names.text(name)
+    }
+
+    /// Returns the qualified name of the array that a symbol denotes.
+    pub(super) fn array(&self, id: SymbolId) -> String {
+        let symbol = self.resolved.symbol(id);
+        let name = self.text(symbol.name);
+        if symbol.declared.is_none()
+            && symbol.use_associated
+            && let Some(origin) = self.resolved.origin(self.tree, id)
+        {
+            return format!("{}::{}", origin.module, origin.name);
+        }
+        let mut scope = Some(symbol.scope);
+        let mut block = String::new();
+        while let Some(at) = scope {
+            match self.resolved.scope_kind(at) {
+                ScopeKind::Unit(unit) => {
+                    return match self.blocks.get(&(unit, symbol.name)) {
+                        Some(block) => format!("/{block}/{name}"),
+                        None => format!("{}{block}::{name}", self.declaring_unit(unit, symbol)),
+                    };
+                }
+                ScopeKind::Block(construct) => block = format!("::block {}{block}", self.number_of_block(construct)),
+                ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
+            }
+            scope = self.resolved.parent_scope(at);
+        }
+        name.to_owned()
+    }
+
+    /// Returns the name of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
+    /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
+    fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
+        let of = &self.tree.units[unit];
+        if of.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
+            return self.tree.unit_path(unit);
+        }
+        let module = of.parent.and_then(|host| {
+            let Some(StatementKind::Submodule { ancestor, .. }) = self.tree.opening(host) else {
+                return self.tree.module_name(host);
+            };
+            Some(ancestor.name)
+        });
+        let path = self.tree.unit_path(unit);
+        module.map_or(path.clone(), |module| format!("{}::{}", self.text(module), plain_name(&path)))
+    }
+
+    /// Returns the number of a BLOCK construct within its unit, from 1.
+    fn number_of_block(&self, construct: ConstructId) -> usize {
+        let unit = self.tree.constructs[construct].unit;
+        let before = &self.tree.constructs[..=construct];
+        before.iter().filter(|one| one.kind == ConstructKind::Block && one.unit == unit).count()
+    }
+
+    fn type_text(&self, type_: SymbolType) -> String {
+        let kind = type_.kind.map(|kind| format!("({kind})")).unwrap_or_default();
+        let base = match type_.base {
+            BaseType::Integer => "integer",
+            BaseType::Real => "real",
+            BaseType::DoublePrecision => "double precision",
+            BaseType::Complex => "complex",
+            BaseType::DoubleComplex => "double complex",
+            BaseType::Character => "character",
+            BaseType::Logical => "logical",
+            BaseType::Byte => "byte",
+            BaseType::Derived(id) | BaseType::Class(id) => {
+                let name = self.resolved.derived_type(id).map_or("", |table| table.name.as_str());
+                return format!("type({name})");
+            }
+            BaseType::Unlimited => "class(*)",
+            BaseType::Unknown => "unknown type",
+        };
+        format!("{base}{kind}")
+    }
+
+    /// Returns the arrays that a statement declares.
+    fn declarations(&self, id: StatementId) -> Vec<ArrayDeclaration> {
+        let shapes = self.tree.statements[id].kind.shapes();
+        shapes.into_iter().filter_map(|(entity, shape)| self.declaration(id, entity, shape)).collect()
+    }
+
+    fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
+        let names = &self.tree.names;
+        let name = entity.name.name;
+        let bounds: Vec<SymbolicSubscript> = shape
+            .dimensions
+            .iter()
+            .map(|dimension| SymbolicSubscript::of_dimension(dimension, &|bound| sum_of(bound, names)))
+            .collect();
+        let bounds = self.subscripts.get(bounds);
+        let place = self.place(entity.span);
+        let scope = self.resolved.scope_of(id);
+        if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
+            let header = *self.tree.constructs[construct].headers.first()?;
+            let type_name = if let StatementKind::DerivedType { name, .. }
+            | StatementKind::Structure { name: Some(name), .. } = &self.tree.statements[header].kind
+            {
+                self.text(name.name)
+            } else {
+                ""
+            };
+            let kind = match shape.dimensions.first() {
+                Some(DimensionSpec::Colon(_)) => "deferred shape",
+                _ => "explicit shape",
+            };
+            let array = format!("{type_name}%{}", self.text(name));
+            return Some(ArrayDeclaration {
+                array,
+                type_: self.texts.get(""),
+                kind: self.texts.get(kind),
+                bounds,
+                place,
+            });
+        }
+        let symbol_id = self.resolved.symbol_at(id, name)?;
+        let symbol = self.resolved.symbol(symbol_id);
+        let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
+        let (type_, kind) = (self.texts.get(type_), self.texts.get(kind_of(symbol, shape)));
+        Some(ArrayDeclaration { array: self.array(symbol_id), type_, kind, bounds, place })
+    }
+
+    /// Returns the number of loops around a statement. The header of a loop is outside that loop.
+    fn depth(&self, id: StatementId) -> u32 {
+        let mut depth = 0;
+        let mut at = self.tree.construct_of[id];
+        while let Some(construct) = at {
+            let construct = &self.tree.constructs[construct];
+            let opens = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);
+            depth += u32::from(opens && construct.headers.first() != Some(&id));
+            at = construct.parent;
+        }
+        depth
+    }
+
+    fn statement(&self, id: StatementId) -> Option<StatementSnapshot> {
+        let statement = &self.tree.statements[id];
+        let mut collector = UseCollector::new(self, id);
+        collector.statement(&statement.kind);
+        let UseCollector { uses, loops, masked, .. } = collector;
+        if uses.is_empty() && loops.is_empty() {
+            return None;
+        }
+        let text = self.unmasked(id, masked);
+        Some(StatementSnapshot {
+            head: self.texts.get(head(&statement.kind, &self.tree.names)),
+            hash: fnv1a(&text) as u64,
+            depth: self.depth(id),
+            loops: exact(loops.into_iter()),
+            uses: exact(uses.into_iter()),
+            specifications: ThinVec::new(),
+            unspecified: ThinVec::new(),
+            place: self.place(statement.span),
+        })
+    }
+
+    /// Returns the normalised text of a statement without the spans in `masked`.
+    pub(super) fn unmasked(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
+        let source = &self.tree.source;
+        let Some(logical) = source.statements.get(id.index()) else { return Vec::new() };
+        masked.sort_unstable();
+        // Merge overlapping spans, so that only the last span that starts before a position can cover it.
+        let mut disjoint: Vec<Span> = Vec::with_capacity(masked.len());
+        for span in masked {
+            match disjoint.last_mut() {
+                Some(last) if span.start <= last.end => last.end = last.end.max(span.end),
+                _ => disjoint.push(span),
+            }
+        }
+        let is_masked = |origin: u32| {
+            let before = disjoint.partition_point(|span| span.start <= origin);
+            before.checked_sub(1).is_some_and(|last| origin < disjoint[last].end)
+        };
+        let mut kept = Vec::new();
+        let (from, to) = (logical.start as usize, logical.end as usize);
+        for (&byte, &origin) in source.cooked[from..to].iter().zip(&source.origins[from..to]) {
+            if !is_masked(origin) {
+                kept.push(byte);
+            }
+        }
+        kept
+    }
+}
+
+/// Returns the kind of an array's declaration, such as `explicit shape` or `allocatable`.
+fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
+    if shape.assumed_rank {
+        return "assumed rank";
+    }
+    match shape.dimensions.last() {
+        Some(DimensionSpec::Star(_)) if symbol.is_dummy => "assumed size",
+        Some(DimensionSpec::Star(_)) => "implied shape",
+        _ if symbol.is_allocatable => "allocatable",
+        _ if symbol.is_pointer => "pointer",
+        Some(DimensionSpec::Colon(_)) if symbol.is_dummy => "assumed shape",
+        Some(DimensionSpec::Colon(_)) => "deferred shape",
+        _ => "explicit shape",
+    }
+}
+
+/// Returns a short description of a statement, such as `b=`, `call step` or `do`.
+#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements, and lock files hold them")]
+fn head(kind: &StatementKind, names: &NameTable) -> String {
+    let path = |reference: &Reference| {
+        let parts: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
+        parts.join("%")
+    };
+    match kind {
+        StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
+        StatementKind::PointerAssignment { target, .. } => format!("{}=>", path(target)),
+        StatementKind::Call { procedure } => format!("call {}", path(procedure)),
+        StatementKind::Allocate { objects, .. } => {
+            format!("allocate {}", objects.first().map(path).unwrap_or_default())
+        }
+        StatementKind::If { action, .. } => format!("if {}", head(&action.kind, names)),
+        StatementKind::Where { action, .. } => format!("where {}", head(&action.kind, names)),
+        StatementKind::Forall { action, .. } => format!("forall {}", head(&action.kind, names)),
+        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
+        StatementKind::IfThen(_) => "if".to_owned(),
+        StatementKind::ElseIf(..) => "else if".to_owned(),
+        StatementKind::InputOutput(io) => format!("{:?}", io.operation).to_lowercase(),
+        StatementKind::Data(_) => "data".to_owned(),
+        _ => "other".to_owned(),
+    }
+}

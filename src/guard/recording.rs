@@ -1,0 +1,297 @@
+//! The per-file analysis of `guard`. Also records the files that a change affects, in both program versions.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::{Allowances, Registry, Rule, paths};
+use camfort_project::analysis::{Analysis, Context, Session};
+use camfort_project::workspace::program::{Program, SourceFile};
+use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+
+use super::affected::{Concern, Words, concerns, keep_concerned};
+use super::base::Base;
+use super::branches::{add_configuration, builds};
+use super::footprint;
+use super::record::units;
+use super::rules;
+use super::snapshot::{Snapshot, UnitSnapshot};
+use super::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
+use camfort_stencil::computations::{self, FileFunctions};
+use camfort_stencil::infer::{self, DraftCache, InferenceOptions, Language};
+use camfort_stencil::summarise;
+
+/// The options of `guard`.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct GuardOptions {
+    /// Whether to infer stencil specifications exactly as the original CamFort tool and its paper do.
+    pub paper: bool,
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
+}
+
+/// The recorded data of one file.
+#[derive(Debug)]
+pub struct RecordedFile {
+    /// The program units of the file.
+    pub units: Vec<UnitSnapshot>,
+    /// The letter case of the names in the file.
+    pub spellings: Vec<NameSpelling>,
+    /// The file's `allow` comments.
+    pub allowances: Allowances,
+}
+
+/// Records the units of a file with their arrays and uses.
+#[derive(Debug)]
+pub struct Guard {
+    options: GuardOptions,
+    drafts: DraftCache,
+}
+
+impl Analysis for Guard {
+    const NAME: &'static str = "guard";
+    const RULES: &'static [&'static Rule] = rules::ALL;
+    type Options = GuardOptions;
+    type Summary = FileFunctions;
+    type Outcome = RecordedFile;
+
+    fn new(options: GuardOptions) -> Self {
+        Guard { options, drafts: DraftCache::default() }
+    }
+
+    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, others)
+    }
+
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> RecordedFile {
+        let (tree, names) = (view.tree(), view.names());
+        let computations = computations::loop_computations(tree, names, self.options.paper, &context.summaries);
+        let language = Language { paper: true, fixed: false };
+        let options = InferenceOptions { language, ..InferenceOptions::default() };
+        let inference = infer::infer(tree, &computations, options, &self.drafts);
+        RecordedFile {
+            units: units(tree, names, &inference, &paths::text(view.path())),
+            spellings: name_spellings(tree),
+            allowances: Allowances::read(&tree.source, self.options.rules),
+        }
+    }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
+        let mut merged = analyse(view);
+        for further in builds(view)[1..].iter().map(analyse) {
+            add_configuration(&mut merged.units, further.units);
+            merged.spellings.extend(further.spellings);
+            merged.allowances.join(further.allowances);
+        }
+        merged
+    }
+}
+
+/// The snapshot of one program version, with the errors for any files that could not be recorded.
+#[derive(Debug, Default)]
+pub struct Recorded {
+    /// The recorded program units.
+    pub snapshot: Snapshot,
+    /// The letter case of the program's names. It is empty for a lock file.
+    pub spellings: ProgramSpellings,
+    /// The `allow` comments in the program's files.
+    pub allowances: Allowances,
+    /// An error message for each file that is missing from the snapshot.
+    pub failures: Vec<String>,
+    /// How much of the program was analysed. A lock file does not record this.
+    pub coverage: Coverage,
+}
+
+/// Both versions of a program, restricted to the parts that the change affects.
+pub struct Sides {
+    /// The old version.
+    pub before: Recorded,
+    /// The new version.
+    pub now: Recorded,
+    /// The files of the new version.
+    pub project: Project,
+    /// The number of files that the change does not affect.
+    pub unchanged: usize,
+}
+
+impl Sides {
+    /// Returns a `Speller`, which restores the letter case of names from both program versions.
+    pub fn speller(&self) -> Speller<'_> {
+        Speller { now: &self.now.spellings, before: &self.before.spellings }
+    }
+}
+
+/// Records programs as snapshots.
+pub struct ProgramRecorder<'r> {
+    /// The driver that analyses files in parallel.
+    pub driver: &'r Driver,
+    /// The options of the analysis.
+    pub options: GuardOptions,
+    /// A progress callback, which receives the number of files visited since the last call.
+    pub progress: &'r mut dyn FnMut(usize),
+}
+
+impl ProgramRecorder<'_> {
+    /// Records all files of a program, visiting each file twice.
+    pub fn program(&mut self, program: &Program) -> (Recorded, Project) {
+        self.files(program, &program.paths(), &program.files, &|_, _, _| {})
+    }
+
+    /// Records the given files of a program. Modules that other files define are available during the analysis.
+    /// `adapt` edits the units of each file before they are stored.
+    fn files(
+        &mut self,
+        program: &Program,
+        indexed: &[PathBuf],
+        files: &[SourceFile],
+        adapt: &(impl Fn(&SourceFile, &FileView<'_>, &mut [UnitSnapshot]) + Sync),
+    ) -> (Recorded, Project) {
+        let project =
+            self.driver.project(&program.paths(), indexed, program.options.clone(), OtherFiles::Never, None, || {
+                (self.progress)(1)
+            });
+        let session: Session<'_, Guard> = Session::new(&project, self.options);
+        let mut recorded = Recorded::default();
+        let mut all_spellings = Vec::new();
+        let record = |file: &SourceFile, view: &FileView<'_>| {
+            let mut recorded = session.analyse(view);
+            recorded.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
+            adapt(file, view, &mut recorded.units);
+            (recorded, Coverage::new(view))
+        };
+        self.driver.each_file(
+            &project,
+            files,
+            |file| &file.path,
+            record,
+            |file, of_file| {
+                (self.progress)(1);
+                match of_file {
+                    Ok((RecordedFile { units, spellings, allowances }, coverage)) => {
+                        recorded.coverage.add(&coverage);
+                        all_spellings.extend(spellings);
+                        recorded.snapshot.units.extend(units);
+                        recorded.allowances.join(allowances);
+                    }
+                    Err(failure) => recorded.failures.push(failure.message(&file.path)),
+                }
+                ControlFlow::<()>::Continue(())
+            },
+        );
+        recorded.snapshot.units.sort_by(|one, other| key(one).cmp(&key(other)));
+        recorded.spellings = ProgramSpellings::new(all_spellings);
+        (recorded, project)
+    }
+
+    /// Records a program and the version that it is compared with.
+    pub fn sides(&mut self, base: &Base, program: &Program) -> Sides {
+        match base {
+            Base::Lock(snapshot) => {
+                let (now, project) = self.program(program);
+                Sides {
+                    before: Recorded { snapshot: snapshot.clone(), ..Recorded::default() },
+                    now,
+                    project,
+                    unchanged: 0,
+                }
+            }
+            Base::Program(before) => self.versions(before, program),
+        }
+    }
+
+    /// Records both versions of the files that the change affects. Each file is visited at most three times.
+    fn versions(&mut self, before: &Program, now: &Program) -> Sides {
+        let (concern_of, of_changed) = self.concerns(before, now);
+        let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
+        let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
+            units.iter_mut().for_each(|unit| unit.bound_dummies = footprint::bound_dummies(unit));
+            if concern(file) == Concern::Mentions {
+                keep_concerned(units, &of_changed);
+            } else {
+                footprint::record(view, units);
+            }
+        };
+        let compared = |program: &Program| -> Vec<SourceFile> {
+            program.files.iter().filter(|file| concern(file) >= Concern::Mentions).cloned().collect()
+        };
+        let indexed = |program: &Program| -> Vec<PathBuf> {
+            program.files.iter().filter(|file| concern(file) > Concern::None).map(|file| file.path.clone()).collect()
+        };
+        let (recorded_now, project) = self.files(now, &indexed(now), &compared(now), &adapt);
+        let units_now = by_key(&recorded_now.snapshot);
+        let adapt_and_share = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
+            adapt(file, view, units);
+            units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
+        };
+        let (mut recorded_before, _) = self.files(before, &indexed(before), &compared(before), &adapt_and_share);
+        drop(units_now);
+        let incomplete = before.revision.as_ref().and_then(|revision| revision.check_complete().err());
+        recorded_before.failures.extend(incomplete.map(|error| error.to_string()));
+        let unchanged = now.files.iter().filter(|file| concern(file) < Concern::Mentions).count();
+        Sides { before: recorded_before, now: recorded_now, project, unchanged }
+    }
+
+    /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
+    /// occur in the changed files.
+    fn concerns(&mut self, before: &Program, now: &Program) -> (BTreeMap<String, Concern>, Words) {
+        let old_by_name: HashMap<&String, usize> =
+            before.files.iter().enumerate().map(|(at, file)| (&file.name, at)).collect();
+        // An unreadable file counts as changed, and is reported when it is recorded.
+        let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
+        let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| Words::new(&bytes)).unwrap_or_default();
+        let look = |file: &SourceFile| {
+            let bytes = read(now, file);
+            let old = old_by_name.get(&file.name).map(|&at| &before.files[at]);
+            let is_same = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| before.is_same_file(old, bytes));
+            (is_same, words_of(bytes))
+        };
+        let looked: Vec<(bool, Words)> = self.driver.map(&now.files, look);
+        (self.progress)(now.files.len());
+        let (mut unchanged, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
+        for (file, (is_same, words)) in now.files.iter().zip(looked) {
+            match is_same {
+                true => {
+                    unchanged.push(file);
+                    unchanged_words.push(words);
+                }
+                false => changed_words.push(words),
+            }
+        }
+        let unchanged_names: HashSet<&str> = unchanged.iter().map(|file| file.name.as_str()).collect();
+        let changed_before: Vec<&SourceFile> =
+            before.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
+        changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(before, file))));
+        (self.progress)(before.files.len());
+        let includes = before.changed_includes(now);
+        let of_changed = Words::joined(changed_words);
+        let of_unchanged = concerns(&of_changed, &unchanged_words).into_iter().zip(&unchanged_words);
+        let of_unchanged = of_unchanged.map(|(concern, words)| match includes.iter().any(|name| words.hold(name)) {
+            true => Concern::Compared,
+            false => concern,
+        });
+        (unchanged.iter().map(|file| file.name.clone()).zip(of_unchanged).collect(), of_changed)
+    }
+}
+
+/// The key that identifies a unit across versions: its name, kind and file.
+type UnitKey<'u> = (&'u str, &'u str, &'u str);
+
+fn key(unit: &UnitSnapshot) -> UnitKey<'_> {
+    (&unit.name, &unit.kind, &unit.file)
+}
+
+fn by_key(snapshot: &Snapshot) -> HashMap<UnitKey<'_>, &UnitSnapshot> {
+    snapshot.units.iter().map(|unit| (key(unit), unit)).collect()
+}
+
+/// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
+/// of the memory.
+fn share_statements(unit: &mut UnitSnapshot, now: &HashMap<UnitKey<'_>, &UnitSnapshot>) {
+    if let Some(now) = now.get(&key(unit))
+        && now.statements == unit.statements
+    {
+        unit.statements = Arc::clone(&now.statements);
+    }
+}

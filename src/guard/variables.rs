@@ -1,0 +1,296 @@
+//! Finds the region variables that a change of array dimensions makes out of date.
+//!
+//! A region variable is shared, so its declaration may change only if all its users change in the same way. Comments
+//! and region variables are therefore grouped into connected components ([`Renewal`]). A comment is connected to the
+//! region variables that it names and to the other comments on its arrays. If all uses in a component follow the same
+//! change, all its regions are renumbered. The caller must verify that the specifications hold in the edited text.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_math::region::{Direction, Interval};
+use camfort_source::LineColumn;
+
+use super::comments::{
+    CommentPlace, FileComments, FollowedDimension, ReadArray, RecordedRegion, RegionVariableId, SpecificationComment,
+};
+use super::layout::Layout;
+use super::out_of_date::{ReadChange, UseOutcomes};
+use camfort_stencil::spec::{Region, RegionConstant, RegionDeclaration, Specification, flatten};
+
+/// The new text for a specification comment.
+#[derive(Clone, Debug)]
+pub struct NewText {
+    /// The location of the comment.
+    pub place: CommentPlace,
+    /// The new text of the comment, from its keyword (such as `stencil`) onward.
+    pub text: String,
+    /// The region variable that the comment declares, if any.
+    pub declared: Option<String>,
+}
+
+/// An update to a group of region variables and specification comments that depend on each other.
+#[derive(Clone, Debug)]
+pub struct Renewal {
+    /// The new texts of the comments that change.
+    pub texts: Vec<NewText>,
+    /// The specifications that must hold after the update, each as the index of its file and its index in that file.
+    pub comments: Vec<(usize, usize)>,
+    /// The region variables that would have no constraint left after the update.
+    pub vanishing: Vec<(CommentPlace, String)>,
+}
+
+/// Returns an update for each connected group of comments whose region variables may have to change.
+pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renewal> {
+    let network = Network::new(files);
+    let mut seen: BTreeSet<usize> = BTreeSet::new();
+    let mut found = Vec::new();
+    for (number, comment) in network.comments.iter().enumerate() {
+        let is_old = comment.2.claims.iter().any(|claim| outcomes.is_old(comment.2, claim));
+        if is_old && !comment.2.names.is_empty() && !seen.contains(&number) {
+            let connected = network.connected(number);
+            seen.extend(&connected.comments);
+            found.extend(network.renewal(&connected, outcomes));
+        }
+    }
+    found
+}
+
+/// The graph of references between comments and region variables.
+struct Network<'f> {
+    /// Each comment, with the index of its file and its index in that file.
+    comments: Vec<(usize, usize, &'f SpecificationComment)>,
+    regions: BTreeMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
+    /// For each region variable, the comments and the other region variables that mention it.
+    naming: BTreeMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
+    /// For each array of each computation, the comments that describe it.
+    on: BTreeMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
+}
+
+/// A group of comments and region variables that refer to each other, directly or indirectly.
+#[derive(Default)]
+struct Connected<'f> {
+    comments: BTreeSet<usize>,
+    regions: BTreeSet<&'f RegionVariableId>,
+}
+
+impl<'f> Network<'f> {
+    fn new(files: &'f [FileComments]) -> Self {
+        let mut network =
+            Network { comments: Vec::new(), regions: BTreeMap::new(), naming: BTreeMap::new(), on: BTreeMap::new() };
+        for (file_number, file) in files.iter().enumerate() {
+            for region in &file.regions {
+                network.regions.entry(&region.id).or_default().push(region);
+                for name in &region.names {
+                    network.naming.entry(name).or_default().1.push(&region.id);
+                }
+            }
+            for (comment_number, comment) in file.comments.iter().enumerate() {
+                let number = network.comments.len();
+                network.comments.push((file_number, comment_number, comment));
+                for name in &comment.names {
+                    network.naming.entry(name).or_default().0.push(number);
+                }
+                for read in comment.claims.iter().filter_map(|claim| claim.read.as_ref()) {
+                    network.on.entry(key(file_number, read)).or_default().push(number);
+                }
+            }
+        }
+        network
+    }
+
+    /// Returns the comments and region variables that are connected to a comment.
+    fn connected(&self, first: usize) -> Connected<'f> {
+        let mut connected = Connected::default();
+        let (mut comments, mut regions) = (vec![first], Vec::new());
+        loop {
+            if let Some(number) = comments.pop() {
+                if connected.comments.insert(number) {
+                    let (file, _, comment) = self.comments[number];
+                    regions.extend(&comment.names);
+                    let reads = comment.claims.iter().filter_map(|claim| claim.read.as_ref());
+                    comments.extend(reads.filter_map(|read| self.on.get(&key(file, read))).flatten());
+                }
+            } else if let Some(id) = regions.pop() {
+                if connected.regions.insert(id) {
+                    regions.extend(self.regions.get(id).into_iter().flatten().flat_map(|region| &region.names));
+                    if let Some((in_comments, in_regions)) = self.naming.get(id) {
+                        comments.extend(in_comments);
+                        regions.extend(in_regions);
+                    }
+                }
+            } else {
+                return connected;
+            }
+        }
+    }
+
+    /// Returns the update for a connected group of comments and region variables, or `None` unless all members change
+    /// in the same way.
+    fn renewal(&self, connected: &Connected<'f>, outcomes: &UseOutcomes<'_>) -> Option<Renewal> {
+        let comments: Vec<(usize, usize, &SpecificationComment)> =
+            connected.comments.iter().map(|&number| self.comments[number]).collect();
+        let mut moved: Option<Renumbering> = None;
+        for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
+            let read = claim.read.as_ref()?;
+            let ReadChange::Follows { layout, .. } = outcomes.change(read) else { return None };
+            let this = Renumbering::new(&layout, read)?;
+            if *moved.get_or_insert_with(|| this.clone()) != this {
+                return None;
+            }
+        }
+        let moved = moved?;
+        let numbers = comments.iter().map(|(file, comment, _)| (*file, *comment)).collect();
+        let mut renewal = Renewal { texts: Vec::new(), comments: numbers, vanishing: Vec::new() };
+        for id in &connected.regions {
+            let [region] = self.regions.get(id)?.as_slice() else { return None };
+            let RegionDeclaration { name, region: before } = &region.declaration;
+            match moved.region(before).ok()? {
+                None => renewal.vanishing.push((region.place.clone(), name.text.clone())),
+                Some(now) if now.to_string() == before.to_string() => {}
+                Some(now) => renewal.texts.push(NewText {
+                    place: region.place.clone(),
+                    text: RegionDeclaration { name: name.clone(), region: now }.to_string(),
+                    declared: Some(name.text.clone()),
+                }),
+            }
+        }
+        if renewal.texts.is_empty() && renewal.vanishing.is_empty() {
+            return None;
+        }
+        for (_, _, comment) in comments {
+            let said = &comment.specification;
+            let region = moved.region(&said.region).ok()??;
+            if region.to_string() != said.region.to_string() {
+                let text = Specification { region, ..said.clone() }.to_string();
+                renewal.texts.push(NewText { place: comment.place.clone(), text, declared: None });
+            }
+        }
+        Some(renewal)
+    }
+}
+
+fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
+    (file, (read.root.start, read.name.as_str()))
+}
+
+/// A renumbering of the dimensions in stencil regions.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Renumbering {
+    /// For each old dimension, its current index (from 0) and the dimension of the assignment's left side that it
+    /// follows. The entry is `None` for a removed dimension.
+    now: Vec<Option<(usize, FollowedDimension)>>,
+    /// The indices (from 0) of the new dimensions in which every read has offset 0. Each is paired with the dimension
+    /// of the assignment's left side that it follows.
+    pointed: Vec<(usize, FollowedDimension)>,
+}
+
+/// The error for a stencil region that names a dimension beyond the rank of the old array.
+struct NoSuchDimension;
+
+impl Renumbering {
+    /// Derives the renumbering from a change of dimensions and the reads of the array. Returns `None` if no region
+    /// constant describes a new dimension, or if the reads in one dimension follow several dimensions of the
+    /// assignment's left side.
+    fn new(layout: &Layout, read: &ReadArray) -> Option<Self> {
+        if read.followed.contains(&FollowedDimension::Several) {
+            return None;
+        }
+        let followed = |now: usize| read.followed.get(now).copied().unwrap_or(FollowedDimension::Usual);
+        let mut pointed = Vec::new();
+        for dimension in layout.added() {
+            let mut of_reads = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
+            let first = of_reads.next()?;
+            let is_constant = of_reads.all(|offset| offset == first) && matches!(first, None | Some(0));
+            if !is_constant {
+                return None;
+            }
+            pointed.extend(first.map(|_| (dimension, followed(dimension))));
+        }
+        let now = (0..layout.old_rank).map(|old| layout.now(old).map(|now| (now, followed(now))));
+        Some(Renumbering { now: now.collect(), pointed })
+    }
+
+    /// Renumbers the dimensions in a stencil region. Returns `None` if no constraint remains.
+    ///
+    /// # Errors
+    ///
+    /// If the region names a dimension that the array never had.
+    fn region(&self, region: &Region) -> Result<Option<Region>, NoSuchDimension> {
+        Ok(self.renumbered(region)?.map(|region| self.pointed(region)))
+    }
+
+    fn renumbered(&self, region: &Region) -> Result<Option<Region>, NoSuchDimension> {
+        let operands = |operands: &[Region]| -> Result<Vec<Option<Region>>, NoSuchDimension> {
+            operands.iter().map(|operand| self.renumbered(operand)).collect()
+        };
+        Ok(match region {
+            Region::Variable(_) => Some(region.clone()),
+            Region::Constant(constant) => match self.now.get(constant.dimension() - 1).ok_or(NoSuchDimension)? {
+                Some((now, followed)) => {
+                    let constant = constant.in_dimension(now + 1).ok_or(NoSuchDimension)?;
+                    Some(Region::Constant(following(constant, *followed)))
+                }
+                None => None,
+            },
+            Region::Product(factors) => {
+                let mut left: Vec<Region> = operands(factors)?.into_iter().flatten().collect();
+                left.sort_by_key(lowest_dimension);
+                flatten(left, Region::Product)
+            }
+            // A sum with an unconstrained term is unconstrained.
+            Region::Sum(terms) => operands(terms)?.into_iter().collect::<Option<_>>().map(Region::Sum),
+        })
+    }
+
+    /// Returns the region with `pointed` added in the new dimensions.
+    fn pointed(&self, region: Region) -> Region {
+        if self.pointed.is_empty() || is_pointed(&region) {
+            return region;
+        }
+        let mut factors = match region {
+            Region::Sum(terms) => return Region::Sum(terms.into_iter().map(|term| self.pointed(term)).collect()),
+            Region::Product(factors) => factors,
+            other => vec![other],
+        };
+        let constants = self.pointed.iter().filter_map(|(dimension, followed)| {
+            Some(following(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed))
+        });
+        factors.extend(constants.map(Region::Constant));
+        factors.sort_by_key(lowest_dimension);
+        Region::Product(factors)
+    }
+}
+
+/// Sets the `along` attribute of a region constant to `followed`, the dimension of the assignment's left side that the
+/// reads use. A `free` constant is unchanged.
+fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
+    let direction = match followed {
+        FollowedDimension::Along(dimension) => Direction::Along(dimension),
+        FollowedDimension::Usual | FollowedDimension::Several => Direction::Usual,
+    };
+    match constant.interval().direction() {
+        Some(Direction::Usual | Direction::Along(_)) => constant.along(direction).unwrap_or(constant),
+        Some(Direction::Free) | None => constant,
+    }
+}
+
+/// Returns whether every term of a region has a region variable as a factor. The updated declarations of those
+/// variables then supply `pointed` for the new dimensions.
+fn is_pointed(region: &Region) -> bool {
+    match region {
+        Region::Variable(_) => true,
+        Region::Constant(_) => false,
+        Region::Product(factors) => factors.iter().any(is_pointed),
+        Region::Sum(terms) => terms.iter().all(is_pointed),
+    }
+}
+
+/// Returns the lowest dimension that a region constrains, as the key for sorting the factors of a product. Region
+/// variables sort first.
+fn lowest_dimension(region: &Region) -> usize {
+    match region {
+        Region::Variable(_) => 0,
+        Region::Constant(constant) => constant.dimension(),
+        Region::Sum(operands) | Region::Product(operands) => operands.iter().map(lowest_dimension).min().unwrap_or(0),
+    }
+}

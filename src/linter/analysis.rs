@@ -1,0 +1,247 @@
+//! The analysis `lint`, file by file.
+
+use std::cell::RefCell;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::{Finding, Levels, Registry, Rule};
+use camfort_lint_rules::axes::{Axes, ProgramAxes, StatedAxes};
+use camfort_lint_rules::calls::{Calls, FileSignatures};
+use camfort_lint_rules::context::FileContext;
+use camfort_lint_rules::mpi::Mpi;
+use camfort_lint_rules::{FILE_FAMILIES, Family, ProgramFamily};
+use camfort_project::analysis::{Analysis, AnalysisState, Context, Session};
+use camfort_project::program::{Collector, FileModel, ProgramModel};
+use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, serialised_digest};
+use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
+use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_source::Configuration;
+use camfort_source::dependencies::untraced;
+use camfort_stencil::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
+use serde::{Deserialize, Serialize};
+
+use super::Reporter;
+
+/// The options of `lint`.
+#[derive(Clone, Debug)]
+pub struct LintOptions {
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
+    /// The configured levels of the rules.
+    pub levels: Levels,
+    /// The options for the S rules.
+    pub check: CheckOptions,
+    /// The options for the A rules.
+    pub shapes: ShapeOptions,
+    /// The options for rule R001.
+    pub requires: RequireOptions,
+    /// The meanings of array dimensions (axes) that the user has stated, for the X rules.
+    pub axes: StatedAxes,
+}
+
+/// The result of `lint` for one file.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct LintOutcome {
+    /// The findings, as [`Reporter::findings`] describes them.
+    pub findings: Vec<Finding>,
+    /// The verdicts on the file's stencil specifications.
+    pub verdicts: SpecificationVerdicts,
+}
+
+/// Runs all rule families on one syntax tree of each file. A family is skipped if all its rules are turned off.
+pub struct Lint {
+    rules: Registry,
+    levels: Levels,
+    check: AnalysisState<Check>,
+    arrays: ArrayRules,
+    calls: FailingCalls,
+    axes: Axes,
+    arguments: Calls,
+    mpi: Mpi,
+    program: Arc<ProgramModel>,
+}
+
+impl Analysis for Lint {
+    const NAME: &'static str = "lint";
+    /// Empty, because each rule family registers its own rules.
+    const RULES: &'static [&'static Rule] = &[];
+    const HAS_DEPENDENCIES: bool = true;
+    const NEEDS_WHOLE_PROGRAM: bool = true;
+    const NEEDS_UNUSED_DECLARATIONS: bool = false;
+    type Options = LintOptions;
+    /// Empty, because the families store their own summaries.
+    type Summary = ();
+    type Outcome = LintOutcome;
+
+    fn new(options: LintOptions) -> Self {
+        let LintOptions { rules, levels, check, shapes, requires, axes } = options;
+        Lint {
+            rules,
+            levels,
+            check: AnalysisState::new(check),
+            arrays: ArrayRules(AnalysisState::new(shapes)),
+            calls: FailingCalls(AnalysisState::new(requires)),
+            axes: Axes::new(axes),
+            arguments: Calls::default(),
+            mpi: Mpi::default(),
+            program: Arc::default(),
+        }
+    }
+
+    /// Collects the whole-program information for all rule families in one pass over the files.
+    fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
+        let paths = collector.project().paths();
+        let is_on = |family: &dyn Family| paths.iter().any(|path| self.levels.is_any_on(family.rules(), path));
+        let needs_axes = is_on(&self.axes);
+        let program = if needs_axes || is_on(&self.arguments) || is_on(&self.mpi) {
+            let files = collector.collect(&|view| {
+                (FileModel::collect(view), Axes::collect(view), Mpi::collect(view), FileSignatures::collect(view))
+            });
+            if needs_axes {
+                self.axes.solve(&files.parts(|(_, axes, ..)| axes));
+            }
+            self.mpi.solve(&files.parts(|(_, _, mpi, _)| mpi));
+            let program = Arc::new(ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project()));
+            self.arguments = Calls::new(Arc::clone(&program), &files.parts(|(.., signatures)| signatures));
+            program
+        } else {
+            Arc::new(ProgramModel::new(collector))
+        };
+        self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
+        self.calls.0.analysis_mut().set_program(Arc::clone(&program));
+        self.program = program;
+    }
+
+    fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
+        self.arrays.0.analysis().dependencies(view)
+    }
+
+    /// Computes both interprocedural summaries from one syntax tree. Otherwise each analysis would parse the file of a
+    /// callee for itself.
+    fn summarise(&self, view: &FileView<'_>, _: &SummaryLookup<'_, ()>) {
+        self.arrays.0.summarise(view);
+        self.calls.0.summarise(view);
+    }
+
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> LintOutcome {
+        self.report(view, &self.check_program(view, context))
+    }
+
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
+        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        further.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
+        merged
+    }
+}
+
+impl Lint {
+    /// Returns the result for a file in all its configurations, from the cache if possible.
+    ///
+    /// The families that need facts from other files always run, and have their own cached results. If they find the
+    /// same as before in an unchanged file, the stored result stands, and the file is not even parsed.
+    pub fn outcome(session: &Session<'_, Lint>, view: &FileView<'_>) -> LintOutcome {
+        let Some(cache) = session.ask(|lint, _| lint.program.cache.clone()) else { return session.analyse(view) };
+        let check = |view: &FileView<'_>| untraced(|| session.ask_about(view, |lint, it| lint.check_program(view, it)));
+        let digest =
+            |checked: &[CheckedFamily]| serialised_digest(&Vec::from_iter(checked.iter().map(|it| &it.findings)));
+        let ask = |configuration: &Configuration| match configuration == view.configuration() {
+            true => digest(&check(view)),
+            false => digest(&check(&view.in_configuration(configuration.clone()))),
+        };
+        let compute = || {
+            let probes = RefCell::new(Vec::new());
+            let outcome = Lint::merge_branches(view, &|view| {
+                let checked = check(view);
+                probes.borrow_mut().push((view.configuration().clone(), digest(&checked)));
+                session.ask(|lint, _| lint.report(view, &checked))
+            });
+            (outcome, probes.into_inner())
+        };
+        session.ask(|lint, _| {
+            lint.rules.deserialising(|| cache.with_variant(&lint.levels).get_or_probe(view, &ask, &compute))
+        })
+    }
+
+    /// Returns the axes of the program's arrays, which the X rules use. The result is empty if the X rules are turned
+    /// off.
+    pub fn axes(&self) -> &Arc<ProgramAxes> {
+        self.axes.model()
+    }
+
+    /// Returns only the findings of the families that need facts from other files.
+    pub fn program_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
+        self.reporter().findings(view, Some(&self.program), &self.program_families(view, context), Vec::new())
+    }
+
+    /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
+    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 5] {
+        let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
+        if is_on(&self.arrays) && is_on(&self.calls) && view.configuration().is_primary() {
+            context.summaries.of_view(view);
+        }
+        [&self.arrays, &self.calls, &self.axes, &self.arguments, &self.mpi]
+    }
+
+    /// Runs the families that need facts from other files.
+    fn check_program(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<CheckedFamily> {
+        let file = FileContext::new(view);
+        let families = self.program_families(view, context).into_iter();
+        let enabled = families.filter(|family| self.levels.is_any_on(family.rules(), view.path()));
+        enabled.map(|family| CheckedFamily { rules: family.rules(), findings: family.check(&file) }).collect()
+    }
+
+    /// Runs the stencil checker and the families that need only one file, and reports their findings with the others.
+    fn report(&self, view: &FileView<'_>, checked: &[CheckedFamily]) -> LintOutcome {
+        let CheckOutcome { findings, verdicts } = self.check.analyse(view);
+        let families = checked.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
+        let findings = self.reporter().findings(view, Some(&self.program), &Vec::from_iter(families), findings);
+        LintOutcome { findings, verdicts }
+    }
+
+    fn reporter(&self) -> Reporter<'_> {
+        Reporter { rules: self.rules, levels: &self.levels }
+    }
+}
+
+/// A family that has already checked a file.
+struct CheckedFamily {
+    rules: &'static [&'static Rule],
+    findings: Vec<Finding>,
+}
+
+impl Family for CheckedFamily {
+    fn rules(&self) -> &'static [&'static Rule] {
+        self.rules
+    }
+
+    fn check(&self, _: &FileContext<'_>) -> Vec<Finding> {
+        self.findings.clone()
+    }
+}
+
+/// The A rules, from the analysis of the command `shapes`.
+struct ArrayRules(AnalysisState<Shapes>);
+
+impl Family for ArrayRules {
+    fn rules(&self) -> &'static [&'static Rule] {
+        Shapes::RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        self.0.ask_about(file.view, |shapes, context| shapes.findings(file.view, context))
+    }
+}
+
+/// Rule R001, from the analysis of the command `requires`.
+struct FailingCalls(AnalysisState<Requires>);
+
+impl Family for FailingCalls {
+    fn rules(&self) -> &'static [&'static Rule] {
+        static RULES: [&Rule; 1] = [&CALL_ALWAYS_FAILS];
+        &RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        self.0.ask_about(file.view, |requires, context| requires.findings(file.view, context))
+    }
+}

@@ -1,0 +1,59 @@
+//! The per-file analysis of `survey`.
+
+use camfort_diagnostics::Rule;
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::workspace::{FileView, SummaryLookup};
+use rustc_hash::FxHashSet;
+
+use super::{Assignment, FileSurvey, survey};
+use camfort_stencil::computations::{self, FileFunctions};
+use camfort_stencil::summarise;
+
+/// The options of `survey`.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct SurveyOptions {
+    /// Whether to find computations as the paper and CamFort do.
+    pub paper: bool,
+}
+
+/// Classifies the array computations of a file.
+#[derive(Debug)]
+pub struct Survey {
+    options: SurveyOptions,
+}
+
+impl Analysis for Survey {
+    const NAME: &'static str = "survey";
+    const RULES: &'static [&'static Rule] = &[];
+    type Options = SurveyOptions;
+    type Summary = FileFunctions;
+    type Outcome = FileSurvey;
+
+    fn new(options: SurveyOptions) -> Self {
+        Survey { options }
+    }
+
+    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, others)
+    }
+
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> FileSurvey {
+        let (tree, names) = (view.tree(), view.names());
+        let computations = computations::formed_computations(tree, names, self.options.paper, &context.summaries);
+        survey(tree, view.bytes(), &computations, self.options.paper)
+    }
+
+    /// Merges the results of all preprocessor configurations. Each assignment is counted once, in the first
+    /// configuration that contains it.
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> FileSurvey) -> FileSurvey {
+        let mut merged = analyse(view);
+        let place = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);
+        for further in view.configurations()[1..].iter().map(analyse) {
+            let known: FxHashSet<_> = merged.assignments.iter().map(place).collect();
+            merged.assignments.extend(further.assignments.into_iter().filter(|new| !known.contains(&place(new))));
+            merged.sizes = merged.sizes.with_configuration(further.sizes);
+        }
+        merged.sizes.statements = view.statement_count() as u64;
+        merged
+    }
+}

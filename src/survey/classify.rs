@@ -1,0 +1,193 @@
+//! Derives the classes of a computation from the forms of its indices (paper, section 2.1).
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::class::{Category, LeftClass, Relation, Reuse, RightClass};
+use super::pattern::{self, OffsetVector};
+use camfort_stencil::computations::{Axis, FormedRead, IndexForm};
+
+/// The induction variable or section that a subscript varies with, and its factor, such as `i` and 2 for `2*i+1`.
+/// Subscripts with different factors count as unrelated, as in `b(i) = a(2*i)`.
+type Scan = (Axis, i64);
+
+/// The classification of the reads of one array.
+#[derive(Clone, Debug)]
+pub(super) struct ReadClasses {
+    /// The classes of the left side and of the array's reads.
+    pub category: Category,
+    /// The stencil as a list of offsets, such as `(-1) (0) (1)`. It is present only if the subscripts are offsets such
+    /// as `i+1`, and all reads agree on the loop variable of each dimension.
+    pub shape: Option<String>,
+}
+
+/// Classifies the left side of an assignment by the forms of its subscripts. `left` is `None` for a scalar.
+pub(super) fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
+    let Some(indices) = left else { return LeftClass::Variable };
+    let is_bare = |index: &IndexForm| matches!(index, IndexForm::Neighbour(_, 0));
+    match Forms::new(indices) {
+        Forms { other: true, .. } => LeftClass::Other,
+        Forms { affine: true, absolute: false, .. } => LeftClass::Affine,
+        Forms { affine: true, absolute: true, .. } => LeftClass::AffineAbsolute,
+        Forms { neighbour: true, absolute: true, .. } => LeftClass::NeighbourhoodAbsolute,
+        Forms { neighbour: true, .. } if indices.iter().all(is_bare) => LeftClass::InductionVariables,
+        Forms { neighbour: true, .. } => LeftClass::Neighbourhood,
+        Forms { .. } => LeftClass::Absolute,
+    }
+}
+
+/// Returns the class of the reads of one array.
+pub(super) fn right_class(reads: &[FormedRead]) -> RightClass {
+    match Forms::new(reads.iter().flat_map(|read| &read.indices)) {
+        Forms { other: true, .. } => RightClass::Other,
+        Forms { affine: true, absolute: false, .. } => RightClass::Affine,
+        Forms { affine: true, absolute: true, .. } => RightClass::AffineAbsolute,
+        Forms { neighbour: true, absolute: false, .. } => RightClass::Neighbourhood,
+        Forms { neighbour: true, absolute: true, .. } => RightClass::NeighbourhoodAbsolute,
+        Forms { .. } => RightClass::Absolute,
+    }
+}
+
+/// Classifies the reads of one array relative to the left side. If `is_array` is false, the name may be a function, and
+/// the reads are not classified further.
+pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
+    let right = if is_array { right_class(reads) } else { RightClass::Other };
+    let left_class = left_class(left);
+    let mut category = Category {
+        left: left_class,
+        right,
+        contiguity: None,
+        position: None,
+        reuse: None,
+        relation: None,
+        relativised: false,
+    };
+    if !right.is_static() {
+        return ReadClasses { category, shape: None };
+    }
+    let left = left.unwrap_or_default();
+    let scans = scans_of(reads);
+    if left_class != LeftClass::Other {
+        category.relation = Some(relation(left, scans.as_deref()));
+    }
+    let is_related = category.relation.is_some_and(|relation| relation != Relation::Inconsistent);
+    let shifts = if is_related { shifts_of(left).unwrap_or_default() } else { BTreeMap::new() };
+    let written = points(reads, &BTreeMap::new());
+    let relative = points(reads, &shifts);
+    category.relativised = relative != written;
+    category.contiguity = Some(match scans {
+        Some(_) => pattern::contiguity(&relative),
+        // Reads along different variables are never adjacent.
+        None => super::class::Contiguity::Disjoint,
+    });
+    category.position = Some(pattern::position(&relative));
+    category.reuse = Some(if is_repeated(reads) { Reuse::Repeated } else { Reuse::Once });
+    let shape = (right.is_neighbourhood() && scans.is_some()).then(|| pattern::text(&relative));
+    ReadClasses { category, shape }
+}
+
+/// Returns the number of distinct references to the array. A reference counts once even if its subscripts have several
+/// values.
+pub(super) fn references(reads: &[FormedRead]) -> usize {
+    reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
+}
+
+/// Which forms of subscript, such as `i + c`, occur in the reads of one array.
+struct Forms {
+    neighbour: bool,
+    affine: bool,
+    absolute: bool,
+    other: bool,
+}
+
+impl Forms {
+    fn new<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> Self {
+        let mut found = Forms { neighbour: false, affine: false, absolute: false, other: false };
+        for index in indices {
+            match index {
+                IndexForm::Neighbour(..) => found.neighbour = true,
+                IndexForm::Affine(..) => found.affine = true,
+                IndexForm::Absolute(_) => found.absolute = true,
+                IndexForm::Other(_) => found.other = true,
+            }
+        }
+        found
+    }
+}
+
+/// Splits a subscript `f * i + c` into its variable and factor (`i`, `f`) and its offset `c`. Returns `None` if the
+/// subscript has another form.
+fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
+    match index {
+        IndexForm::Neighbour(axis, offset) => Some(((*axis, 1), *offset)),
+        IndexForm::Affine(axis, factor, offset) => Some(((*axis, *factor), *offset)),
+        IndexForm::Absolute(_) | IndexForm::Other(_) => None,
+    }
+}
+
+/// Returns the loop variable and factor that the reads use in each dimension, with `None` for a dimension where all
+/// reads are absolute. The whole result is `None` if the reads disagree.
+fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
+    let mut scans: Vec<Option<Scan>> = vec![None; reads.first()?.indices.len()];
+    for read in reads {
+        if read.indices.len() != scans.len() {
+            return None;
+        }
+        for (known, index) in scans.iter_mut().zip(&read.indices) {
+            if let Some((scan, _)) = scan(index)
+                && *known.get_or_insert(scan) != scan
+            {
+                return None;
+            }
+        }
+    }
+    Some(scans)
+}
+
+/// Compares the loop variables on the left side of an assignment with `right`, the loop variables of an array's reads.
+fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
+    let (Some(right), Some(_)) = (right, shifts_of(left)) else { return Relation::Inconsistent };
+    let placed = |scans: &mut dyn Iterator<Item = Option<Scan>>| -> BTreeSet<(usize, Scan)> {
+        scans.enumerate().filter_map(|(dimension, scan)| Some((dimension, scan?))).collect()
+    };
+    let on_left = placed(&mut left.iter().map(|index| scan(index).map(|(scan, _)| scan)));
+    let on_right = placed(&mut right.iter().copied());
+    let alone = |placed: &BTreeSet<(usize, Scan)>| placed.iter().map(|&(_, scan)| scan).collect::<BTreeSet<Scan>>();
+    let (left, right) = (alone(&on_left), alone(&on_right));
+    match (left.is_subset(&right), left.is_superset(&right)) {
+        (true, true) if on_left == on_right => Relation::Direct,
+        (true, true) => Relation::Permutation,
+        (true, false) => Relation::LeftSubset,
+        (false, true) => Relation::LeftSuperset,
+        (false, false) => Relation::Inconsistent,
+    }
+}
+
+/// Returns the offset of each loop variable on the left side. Returns `None` if a variable has several offsets, as in
+/// `b(i,i+1)`.
+fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
+    let mut shifts = BTreeMap::new();
+    for (scan, offset) in left.iter().filter_map(scan) {
+        if *shifts.entry(scan).or_insert(offset) != offset {
+            return None;
+        }
+    }
+    Some(shifts)
+}
+
+/// Returns the offsets of the reads, after subtracting `shifts`, the offsets on the assignment's left side.
+fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<OffsetVector> {
+    let component = |index: &IndexForm| {
+        let (scan, offset) = scan(index)?;
+        Some(offset.saturating_sub(shifts.get(&scan).copied().unwrap_or(0)))
+    };
+    reads.iter().map(|read| read.indices.iter().map(component).collect()).collect()
+}
+
+/// Returns whether two separate references have the same subscripts.
+fn is_repeated(reads: &[FormedRead]) -> bool {
+    let mut written: BTreeMap<&[IndexForm], (u32, u32, u32)> = BTreeMap::new();
+    reads.iter().any(|read| {
+        let place = (read.span.start, read.span.end, read.ordinal);
+        *written.entry(&read.indices).or_insert(place) != place
+    })
+}
