@@ -89,7 +89,7 @@ impl<'t> UnitValues<'t> {
 
     pub(super) fn context(&self, position: FlowPosition) -> ExpressionContext<'t> {
         let FileRecorder { tree, resolved, .. } = *self.file;
-        ExpressionContext { tree, resolved, statement: self.flow.statements[position], paper: false }
+        ExpressionContext { tree, resolved, statement: self.flow.statements[position] }
     }
 
     pub(super) fn symbol(&self, position: FlowPosition, name: Name) -> Option<SymbolId> {

@@ -83,7 +83,7 @@ impl<'t> LoopFile<'t> {
 
     /// Returns the context for looking up the names in a statement.
     pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
-        ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }
 
     /// Returns the arguments of a reference to the intrinsic MIN or MAX, and no arguments for any other reference.

@@ -17,8 +17,6 @@ pub struct ExpressionContext<'t> {
     pub resolved: &'t Resolved,
     /// The statement.
     pub statement: StatementId,
-    /// Whether to reproduce the behaviour of the original CamFort tool, so that results can be compared.
-    pub paper: bool,
 }
 
 impl ExpressionContext<'_> {

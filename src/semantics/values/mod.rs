@@ -1,47 +1,16 @@
-//! The values of scalars, indices and bounds at each point of a unit.
+//! The values of expressions as symbolic terms, and the accesses of a unit to its variables.
 //!
-//! - *index normal form*: a subscript as a constant plus a sum of variables with integer coefficients ([`IndexSum`]). A
-//!   non-linear part is an *opaque* atom;
-//! - *value* of an index: its normal form with its derivation ([`Index`]). An index has several values if several paths
-//!   lead to it;
-//! - *settled* value: a value that has the same meaning at another position;
-//! - *distance*: the number of iterations of each loop between a definition and its use ([`Distance`]);
-//! - *border*: the iterations in which a periodic or clamped index (`mod(i, n) + 1`, `min(i + 1, n)`) differs from its
-//!   usual form.
-//!
-//! [`Evaluator::evaluate`] returns the possible values of an expression at a position in a [`ValueContext`]. There is
-//! always at least one. An [`ExpressionContext`] answers the questions that need no flow.
+//! An [`ExpressionContext`] answers the questions about an expression that need no flow. [`integer_term`] and
+//! [`logical_condition`] translate an expression, and take the values of its variables from a [`Translator`].
+//! [`accesses`] does so for every subscript and condition of a unit.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
 pub mod accesses;
 mod array;
-mod border;
-mod bound_copies;
-mod bounded;
-mod bounds;
-mod condition;
-mod context;
-mod distance;
-mod evaluator;
 mod expression;
-mod index;
-mod jump;
-mod later_iterations;
-mod memo;
-mod ring;
-mod scalar_values;
 mod translate;
 
 pub use array::ArrayKey;
-pub use bounded::{Bounded, BoundedKey};
-pub use bounds::{LowerBound, LowerBounds};
-pub use context::ValueContext;
-pub use distance::Distance;
-pub use evaluator::{Bindings, Evaluator};
 pub use expression::ExpressionContext;
-pub use index::{
-    Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, combined, computed,
-};
-pub use memo::ScalarMemo;
 pub use translate::{Translator, integer_term, intrinsic_term, logical_condition};

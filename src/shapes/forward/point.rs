@@ -39,12 +39,7 @@ pub struct Point<'p, 't> {
 impl<'t> Point<'_, 't> {
     /// Returns the context in which the statement's expressions are resolved.
     pub fn context(&self) -> ExpressionContext<'t> {
-        ExpressionContext {
-            tree: self.unit.code.tree,
-            resolved: self.unit.code.resolved,
-            statement: self.statement,
-            paper: false,
-        }
+        ExpressionContext { tree: self.unit.code.tree, resolved: self.unit.code.resolved, statement: self.statement }
     }
 
     /// Returns the region of the innermost enclosing loop, or the region of the whole unit.

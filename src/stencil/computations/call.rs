@@ -3,9 +3,7 @@
 
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
-use camfort_semantics::values::{
-    ArrayKey, Bindings, Evaluator, ExpressionContext, Index, OpaqueDependencies, combined, computed,
-};
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_source::{Span, limits};
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
 
@@ -18,6 +16,7 @@ use super::function::{
 };
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
+use crate::indices::{Bindings, Evaluator, Index, OpaqueDependencies, combined, computed};
 
 /// The maximum nesting depth of statement functions that are inlined.
 const DEPTH: usize = 16;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use camfort_semantics::flow::{FlowPosition, VariableId, scalar_of};
 use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
-use camfort_semantics::values::{ExpressionContext, ValueContext};
+use camfort_semantics::values::ExpressionContext;
 use camfort_source::Span;
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
@@ -20,6 +20,7 @@ use super::function::{FunctionReads, OutputArgument, SubroutineReads, object_arg
 use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
+use crate::indices::ValueContext;
 
 /// The array reads of a CALL that flow into one variable that the CALL assigns.
 #[derive(Default)]
@@ -56,7 +57,7 @@ pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
 
 /// Returns the references to user-defined functions in the statement at a position.
 fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Vec<&'t Reference> {
-    let ExpressionContext { tree, resolved, statement, .. } = unit.values.expression_context(position);
+    let ExpressionContext { tree, resolved, statement } = unit.values.expression_context(position);
     let mut found = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
         if resolved.classify(tree, statement, reference).last() == Some(&PartClass::Function) {
@@ -161,7 +162,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
 
     /// Returns whether a variable is passed on its own as an actual argument, and is not of a derived type.
     fn is_scalar_argument(&self, variable: VariableId) -> bool {
-        let ExpressionContext { tree, resolved, statement, .. } = self.unit.values.expression_context(self.position);
+        let ExpressionContext { tree, resolved, statement } = self.unit.values.expression_context(self.position);
         self.list.items.iter().filter_map(Argument::expression).any(|argument| {
             let ExpressionKind::Reference(reference) = &argument.kind else { return false };
             self.variable(argument) == Some(variable)

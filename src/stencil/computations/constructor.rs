@@ -6,7 +6,6 @@
 
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::SymbolId;
-use camfort_semantics::values::{Bindings, Evaluator, Index, OpaqueDependencies};
 use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
 
@@ -16,6 +15,7 @@ use super::dimension::{DimensionKind, Start};
 use super::reader::Reader;
 use super::section::is_one;
 use super::subscript::{Subscript, SubscriptKind};
+use crate::indices::{Bindings, Evaluator, Index, OpaqueDependencies};
 
 /// The section of the assignment's left side that an array constructor corresponds to, and the constructor's shift
 /// along that section.

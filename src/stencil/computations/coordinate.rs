@@ -12,9 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_math::region::{DecodedIndex, SOME_FIXED};
 use camfort_semantics::flow::{BlockId, FlowPosition, LoopId};
 use camfort_semantics::names::SymbolId;
-use camfort_semantics::values::{
-    ArrayKey, ExpressionContext, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired,
-};
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_source::{Span, limits};
 use camfort_syntax::{Reference, StatementId, Tree};
 use smallvec::{SmallVec, smallvec};
@@ -23,6 +21,7 @@ use super::contribution::{Contribution, Root};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{BasedIndex, Reason};
+use crate::indices::{Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired};
 use crate::spec::ComputationKind;
 
 /// The loop variable or array section along which a subscript varies.
@@ -351,12 +350,14 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         problem: None,
     };
     let Some((target, _)) = unit.values.assignment(position) else { return left };
-    let ExpressionContext { tree, resolved, statement, paper } = unit.values.expression_context(position);
+    let ExpressionContext { tree, resolved, statement } = unit.values.expression_context(position);
     let span = tree.statements[statement].span;
     // An implicitly typed name is assumed to be a scalar, which it nearly always is.
     let is_implicit = || target.parts.len() == 1 && resolved.type_of(tree, statement, target).is_some();
-    left.is_doubtful =
-        !paper && references.is_empty() && resolved.doubt(tree, statement, target).is_some() && !is_implicit();
+    left.is_doubtful = !unit.values.paper
+        && references.is_empty()
+        && resolved.doubt(tree, statement, target).is_some()
+        && !is_implicit();
     if let [reference] = references.as_slice() {
         left.array = Some(reference.array.clone());
         let subscripts = reference.subscripts.iter().map(WrittenSubscript::new).collect();

@@ -1,8 +1,9 @@
 //! The dimensions of an array reference.
 
-use camfort_semantics::values::Index;
 use camfort_source::Span;
 use camfort_syntax::{ArgumentValue, Expression, Section};
+
+use crate::indices::Index;
 
 /// The first index and the stride of an array section.
 #[derive(Clone, Debug)]

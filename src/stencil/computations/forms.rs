@@ -5,7 +5,6 @@
 //! absolute indices.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::values::{Distance, IndexAtom, IndexSum, ValueContext};
 use camfort_source::Span;
 
 use super::Computation;
@@ -15,6 +14,7 @@ use super::coordinate::{Axis, Coordinate, classify_one, coordinates};
 use super::relative;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
+use crate::indices::{Distance, IndexAtom, IndexSum, ValueContext};
 
 /// The class of one subscript by its form, such as `i + c` or `f * i + c`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]

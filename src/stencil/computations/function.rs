@@ -15,12 +15,12 @@ use std::sync::Arc;
 use camfort_math::symbolic::Affine;
 use camfort_semantics::names::{BoundProcedure, PassedObject, Shape, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
-use camfort_semantics::values::LowerBounds;
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::Reason;
+use crate::indices::LowerBounds;
 
 /// The array reads on which one result of a procedure depends.
 #[derive(Clone, Debug, Default)]

@@ -58,9 +58,10 @@ use std::collections::BTreeSet;
 use camfort_semantics::flow::{assignment_of, unit_flow};
 use camfort_semantics::names::Resolved;
 use camfort_semantics::procedures::FileProcedures;
-use camfort_semantics::values::{ExpressionContext, ScalarMemo, ValueContext};
+use camfort_semantics::values::ExpressionContext;
 use camfort_syntax::{StatementId, StatementKind, Tree};
 
+use crate::indices::{ScalarMemo, ValueContext};
 use contribution::Root;
 use function::Functions;
 use origins::{Grids, Origins, may_have_offset};
@@ -190,7 +191,7 @@ fn each_unit(
 /// no roots that vary with a loop or section.
 fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
-    let context = ExpressionContext { tree, resolved, statement: id, paper };
+    let context = ExpressionContext { tree, resolved, statement: id };
     matches!(kind, StatementKind::Do { .. } | StatementKind::ForallConstruct(_) | StatementKind::Forall { .. })
         || !paper && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
 }

@@ -39,7 +39,8 @@ impl Reader<'_, '_> {
     /// Records the non-local arrays that a callee in this file reads.
     pub(super) fn note_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
-        if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !context.paper) {
+        if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !self.values().paper)
+        {
             self.nonlocal_arrays(self.unit.functions.procedures.candidates(context.statement, reference), list.span);
         }
     }

@@ -2,11 +2,12 @@
 //! expression.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::values::{Evaluator, ExpressionContext, ValueContext};
+use camfort_semantics::values::ExpressionContext;
 
 use super::dimension::Start;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
+use crate::indices::{Evaluator, ValueContext};
 
 /// Collects the array reads of one assignment.
 pub(super) struct Reader<'a, 't> {

@@ -10,7 +10,7 @@
 
 use camfort_semantics::flow::{FlowPosition, associated_element, canonical, selector_of};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
-use camfort_semantics::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_source::Span;
 use camfort_syntax::forms::Shifted;
 use camfort_syntax::{
@@ -25,6 +25,7 @@ use super::dimension::{DimensionKind, ReferenceDimension};
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
+use crate::indices::{Evaluator, Index, OpaqueDependencies};
 
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
 /// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both
@@ -143,20 +144,22 @@ impl Reader<'_, '_> {
             others.for_each(|argument| self.expression(argument, &Alignments::scalar()));
             return;
         }
-        if let Some((function, list)) = intrinsic.filter(|_| !context.paper) {
+        if let Some((function, list)) = intrinsic.filter(|_| !self.values().paper) {
             return self.intrinsic(function, list, alignments);
         }
         if self.array(reference, span, alignments) {
             return;
         }
-        if !context.paper && (self.selector(reference, span, alignments) || self.call(reference, span, alignments)) {
+        if !self.values().paper
+            && (self.selector(reference, span, alignments) || self.call(reference, span, alignments))
+        {
             return;
         }
         if reference.as_name().is_some() {
             return;
         }
         let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let passes_through = context.paper || self.is_elemental(reference);
+        let passes_through = self.values().paper || self.is_elemental(reference);
         for (part, class) in reference.parts.iter().zip(classes) {
             let is_function = matches!(class, PartClass::Function | PartClass::Unknown) && !passes_through;
             let unclear = Alignments::unclear();
@@ -246,7 +249,7 @@ impl Reader<'_, '_> {
         let context = self.context();
         let Some(first) = reference.parts.first() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, first.name.name) else { return false };
-        if !context.paper && self.element(reference, symbol, span, alignments) {
+        if !self.values().paper && self.element(reference, symbol, span, alignments) {
             return true;
         }
         let is_array = |class: &PartClass| matches!(class, PartClass::Array { .. });
@@ -273,7 +276,7 @@ impl Reader<'_, '_> {
             is_passed_to_unknown: false,
             is_factor: false,
         };
-        if context.paper {
+        if self.values().paper {
             let parts = reference.parts.iter().zip(&classes).enumerate();
             let arrays = parts.filter(|(_, (part, class))| is_array(class) || is_unknown((part, class)));
             for (index, (part, class)) in arrays {

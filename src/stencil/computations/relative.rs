@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_math::region::{ANY_FIXED, DecodedIndex, Direction};
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, UnitFlow};
 use camfort_semantics::names::{Resolved, SymbolId};
-use camfort_semantics::values::{ArrayKey, ValueContext};
+use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -17,6 +17,7 @@ use super::coordinate::{
 };
 use super::unit::UnitContext;
 use super::{ArrayAccess, Computation, ConstantNames, Offsets, Reason, RelativeRead, Undescribed};
+use crate::indices::ValueContext;
 use crate::spec::ComputationKind;
 
 /// Groups the reads that flow to a root assignment by array. The arrays are in the order of their first reads.

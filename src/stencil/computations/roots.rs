@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
-use camfort_semantics::values::{Index, ValueContext};
 use camfort_syntax::visit::walk_indices;
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 use fixedbitset::FixedBitSet;
@@ -15,6 +14,7 @@ use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
 use super::{ArrayAccess, Computation, Reason};
+use crate::indices::{Index, ValueContext};
 
 /// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]

@@ -2,9 +2,7 @@
 
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{PartClass, Shape};
-use camfort_semantics::values::{
-    Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, LowerBound, OpaqueDependencies,
-};
+use camfort_semantics::values::ExpressionContext;
 use camfort_source::Span;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
@@ -15,6 +13,7 @@ use super::alignment::Alignment;
 use super::dimension::{DimensionKind, ReferenceDimension, Start};
 use super::reader::Reader;
 use super::subscript::SubscriptKind;
+use crate::indices::{Bindings, Bounded, BoundedKey, Evaluator, Index, IndexAtom, LowerBound, OpaqueDependencies};
 
 /// The maximum length of an array section that is expanded into individual reads.
 const WINDOW: i64 = 64;

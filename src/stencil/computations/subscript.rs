@@ -2,11 +2,12 @@
 
 use std::borrow::Cow;
 
-use camfort_semantics::values::{ArrayKey, ExpressionContext, Index};
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_source::Span;
 use camfort_syntax::{Name, Part, StatementId};
 
 use super::Reason;
+use crate::indices::Index;
 
 /// One subscript with its span.
 #[derive(Clone, Debug)]

@@ -8,7 +8,6 @@ use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::{
     ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
 };
-use camfort_semantics::values::{Index, IndexAtom, ScalarMemo, ValueContext};
 use camfort_source::limits;
 use camfort_syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashSet;
@@ -22,6 +21,7 @@ use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use super::{Reason, relative};
+use crate::indices::{Index, IndexAtom, ScalarMemo, ValueContext};
 
 /// The maximum number of reads in a summary.
 const READS: usize = 256;

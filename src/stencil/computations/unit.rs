@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition};
 use camfort_semantics::names::SymbolId;
-use camfort_semantics::values::ValueContext;
 use camfort_source::limits;
 use camfort_syntax::StatementKind;
 use camfort_syntax::visit::walk_references;
 use rustc_hash::FxHashSet;
 
 use super::function::Functions;
+use crate::indices::ValueContext;
 
 /// The maximum number of function references and associate names that are inlined in one unit.
 const INLINED: usize = 1 << 14;

@@ -56,7 +56,7 @@ impl<'t> SumEvaluator<'t> {
 
     /// Returns the context of the expressions of a statement.
     pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
-        ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }
 
     /// Returns whether a designator is a tracked integer scalar, ALLOCATABLE array or POINTER array, with its data

@@ -329,7 +329,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 impl Translator for ScalarState<'_, '_> {
     fn expression_context(&self) -> ExpressionContext<'_> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
-        ExpressionContext { tree, resolved, statement: self.statement, paper: false }
+        ExpressionContext { tree, resolved, statement: self.statement }
     }
 
     /// Accepts every expression, because `operand` itself rejects all but scalar integers.

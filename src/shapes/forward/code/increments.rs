@@ -53,7 +53,7 @@ impl UnitCode<'_> {
         if !is_counter || self.is_shared(key.symbol) || !self.has_own_values(key.symbol) || self.tree.hides(id) {
             return None;
         }
-        let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement: id, paper: false };
+        let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement: id };
         let sign = i64::from(*operator == BinaryOperator::Add) - i64::from(*operator == BinaryOperator::Subtract);
         Some((key, context.constant(step).filter(|_| sign != 0)?.checked_mul(sign)?))
     }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
-use camfort_semantics::values::{ArrayKey, IndexAtom};
+use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::Shifted;
 use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree};
@@ -18,6 +18,7 @@ use super::{BaseKind, MAX_DISTANCE};
 use crate::computations::contribution::{Contribution, Root};
 use crate::computations::unit::UnitContext;
 use crate::computations::{ArrayAccess, ClassifiedRead, Computation, LeftSide, Reason};
+use crate::indices::IndexAtom;
 
 /// The largest constant extent of a dimension that is taken to number components, and not grid points.
 const MAX_COMPONENTS: u64 = 4;

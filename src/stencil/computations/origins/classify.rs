@@ -4,7 +4,6 @@ use std::cell::OnceCell;
 
 use camfort_semantics::flow::{DefinitionKind, FlowPosition, SsaValue, canonical};
 use camfort_semantics::names::{SymbolId, SymbolKind};
-use camfort_semantics::values::{Index, IndexAtom, IndexSum, ValueContext};
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::Shifted;
 use camfort_syntax::visit::{walk_expressions, walk_references};
@@ -16,6 +15,7 @@ use crate::computations::contribution::Contribution;
 use crate::computations::coordinate::{ClassifiedRead, Coordinate, classify_with, coordinates};
 use crate::computations::subscript::{Subscript, SubscriptKind};
 use crate::computations::unit::UnitContext;
+use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
 /// The maximum length of a chain of assignments such as `ip = i + 1` that is followed to an origin.
 const MAX_COPIES: usize = 8;

@@ -9,13 +9,12 @@ mod choice;
 mod classify;
 mod frame;
 
-use camfort_semantics::values::IndexSum;
-
 pub(super) use choice::{Grids, Origins, may_have_offset};
 pub use frame::{Interpretation, Interpretations, relate_to_origins};
 
 use super::AbsoluteIndex;
 use super::coordinate::fixed_place;
+use crate::indices::IndexSum;
 use crate::spec::shifted_name;
 
 /// The largest offset that suggests a neighbour. `f(100)` is not next to the row 1, and `w(k+192)` is part of a table.

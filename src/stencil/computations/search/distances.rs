@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use camfort_semantics::flow::LoopId;
-use camfort_semantics::values::Distance;
 use rustc_hash::FxHashMap;
 
 use crate::computations::contribution::SharedDistance;
+use crate::indices::Distance;
 
 /// The index of an iteration distance in [`Distances`]. Index 0 means the same iteration.
 pub(super) type DistanceId = u32;

@@ -11,7 +11,6 @@ use std::path::Path;
 use camfort_project::workspace::{SourceOptions, parse};
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{self, ModuleIndex};
-use camfort_semantics::values::Distance;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
@@ -20,6 +19,7 @@ use crate::computations::called::{CallReads, SubroutineCall};
 use crate::computations::search::distances::add;
 use crate::computations::search::*;
 use crate::computations::{NoLibrary, each_unit};
+use crate::indices::Distance;
 
 /// The maximum number of statements that the oracle visits for one root.
 const STEPS: usize = 3_000;

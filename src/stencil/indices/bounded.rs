@@ -1,12 +1,10 @@
 //! Identifies arrays, so that their lower bounds can be tracked.
 
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{PartClass, TypeId};
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_syntax::intrinsics::Evaluation;
 use camfort_syntax::{Expression, ExpressionKind, Name, Reference};
-
-use super::array::ArrayKey;
-use super::expression::ExpressionContext;
-use crate::flow::canonical;
-use crate::names::{PartClass, TypeId};
 
 /// The identity of an array for tracking its bounds. All objects of a type share one key per component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

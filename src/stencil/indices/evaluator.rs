@@ -6,6 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_semantics::flow::{FlowPosition, canonical};
+use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::values::ExpressionContext;
 use camfort_source::{Span, limits};
 use camfort_syntax::intrinsics::{self, Evaluation};
 use camfort_syntax::visit::walk_subexpressions;
@@ -13,10 +16,7 @@ use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Reference, Unar
 
 use super::bounded::Bounded;
 use super::context::ValueContext;
-use super::expression::ExpressionContext;
 use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, combined};
-use crate::flow::{FlowPosition, canonical};
-use crate::names::{PartClass, SymbolId};
 
 /// The maximum length of the text that is substituted for a variable inside a non-linear part of an index (an opaque
 /// atom).
@@ -57,7 +57,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             ExpressionKind::Unary(UnaryOperator::Plus, inner) => self.linear(inner),
             ExpressionKind::Unary(UnaryOperator::Minus, inner) => combined(&zero(), &self.linear(inner)?, -1),
             ExpressionKind::Binary(operations) => self.operations(expression, &operations.first, &operations.rest),
-            ExpressionKind::Conditional(tests, last) if !self.context.paper => {
+            ExpressionKind::Conditional(tests, last) if !self.values.paper => {
                 // Each test precedes the values that it selects.
                 let mut selection = IndexSelection::Always;
                 let mut cases = Vec::with_capacity(tests.len() + 1);
@@ -148,7 +148,7 @@ impl<'a, 't> Evaluator<'a, 't> {
                 _ => self.folded(expression),
             });
         }
-        if self.context.paper {
+        if self.values.paper {
             if let Some(inner) = self.modulo_argument(reference) {
                 return self.linear(inner);
             }
@@ -183,7 +183,7 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the variable that a symbol denotes. An associate name of a whole variable is replaced by that variable,
     /// except in `paper` mode.
     fn meant(&self, symbol: SymbolId) -> SymbolId {
-        if self.context.paper { symbol } else { canonical(self.context.resolved, symbol) }
+        if self.values.paper { symbol } else { canonical(self.context.resolved, symbol) }
     }
 
     /// Returns the values that replace a scalar, or `None` if it stays symbolic.

@@ -6,6 +6,8 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
+use camfort_semantics::names::{Symbol, SymbolId, SymbolKind};
 use camfort_source::limits;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Intent, StatementKind};
@@ -13,8 +15,6 @@ use camfort_syntax::{Expression, ExpressionKind, Intent, StatementKind};
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexAtom, IndexSelection, OpaqueDependencies, VALUES, computed};
-use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
-use crate::names::{Symbol, SymbolId, SymbolKind};
 
 /// The maximum length of a chain of assignments that is followed.
 const DEPTH: usize = 64;

@@ -6,10 +6,9 @@
 use std::collections::BTreeSet;
 
 use camfort_math::symbolic::Affine;
+use camfort_semantics::flow::BlockId;
+use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
-
-use crate::flow::BlockId;
-use crate::names::SymbolId;
 
 /// The maximum number of values that are tracked for one index.
 pub(super) const VALUES: usize = 16;

@@ -5,6 +5,7 @@
 
 use std::cmp::Ordering;
 
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, Reaching};
 use camfort_syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
 };
@@ -12,7 +13,6 @@ use camfort_syntax::{
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{IndexAtom, IndexSum, combined};
-use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching};
 
 impl ValueContext<'_> {
     /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching

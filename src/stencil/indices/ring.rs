@@ -4,6 +4,8 @@
 //! `mod(i, n) + 1` is the next position if *i* runs from 1 to *n*. If *i* runs to `n*m`, or is also divided by *n*, the
 //! remainder and the quotient instead unpack two indices from one.
 
+use camfort_semantics::flow::{LoopId, canonical};
+use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
 use camfort_syntax::{
     BinaryOperator, ConcurrentHeader, DoControl, Expression, ExpressionKind, StatementId, StatementKind,
@@ -12,8 +14,6 @@ use camfort_syntax::{
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexSum};
-use crate::flow::{LoopId, canonical};
-use crate::names::SymbolId;
 
 impl Evaluator<'_, '_> {
     /// Returns whether the enclosing loop with the counter `symbol` provably covers at most one period of length

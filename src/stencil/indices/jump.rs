@@ -1,9 +1,8 @@
 //! Conditional forward jumps, which old code uses in place of IF blocks.
 
+use camfort_semantics::flow::UnitFlow;
 use camfort_syntax::{StatementId, StatementKind, Tree, declarative};
 use rustc_hash::FxHashMap;
-
-use crate::flow::UnitFlow;
 
 /// A conditional forward jump.
 #[derive(Clone, Copy, Debug)]

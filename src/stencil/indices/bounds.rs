@@ -4,6 +4,8 @@
 //! Unknown bounds may still be equal, because `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and `a = b` copy
 //! them. So an unknown lower bound is identified by its array, or by the array that it was copied from.
 
+use camfort_semantics::names::{PartClass, Resolved, ScopeKind, SymbolId};
+use camfort_semantics::values::ExpressionContext;
 use camfort_syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
     StatementKind, Tree, declarative,
@@ -12,9 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::bound_copies::BoundCopies;
 use super::bounded::{Bounded, BoundedKey, GivenBound};
-use super::expression::ExpressionContext;
 use super::index::{Index, OpaqueDependencies};
-use crate::names::{PartClass, Resolved, ScopeKind, SymbolId};
 
 /// The maximum length of a chain of copied bounds.
 const COPIES: usize = 8;
@@ -62,7 +62,7 @@ impl<'t> LowerBounds<'t> {
         let copies = BoundCopies::new(tree, resolved);
         let mut found = LowerBounds::default();
         for (id, statement) in tree.statements.iter_enumerated() {
-            let context = ExpressionContext { tree, resolved, statement: id, paper: false };
+            let context = ExpressionContext { tree, resolved, statement: id };
             found.note_statement(context, &copies, &statement.kind);
             found.note_declarations(context, &statement.kind);
         }
@@ -275,7 +275,7 @@ fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Opti
     let shape = context.resolved.shapes(context.tree, context.statement, reference).last().copied().flatten();
     match reference.parts.last()?.lists.is_empty() {
         true if matches!(classes.last(), Some(PartClass::Array { .. })) => {
-            let known = |bounds: &crate::names::Bounds| bounds.lower.map(GivenBound::Known);
+            let known = |bounds: &camfort_semantics::names::Bounds| bounds.lower.map(GivenBound::Known);
             shape?.bounds.iter().map(known).collect()
         }
         _ => Some(vec![GivenBound::Known(1); rank]),

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use camfort_semantics::flow::{FlowPosition, Reaching, UnitFlow, assignment_of, is_statement_function};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::values::ExpressionContext;
 use camfort_syntax::{Expression, Reference, StatementId, Tree};
 
 use super::bounds::LowerBounds;
-use super::expression::ExpressionContext;
 use super::memo::ScalarMemo;
-use crate::flow::{FlowPosition, Reaching, UnitFlow, assignment_of, is_statement_function};
-use crate::names::{Resolved, SymbolId};
 
 /// A program unit with the information that determines the values of its scalars and indices.
 pub struct ValueContext<'t> {
@@ -39,7 +39,7 @@ impl<'t> ValueContext<'t> {
 
     /// Returns the context for the expressions of a statement.
     pub(super) fn statement_context(&self, statement: StatementId) -> ExpressionContext<'t> {
-        ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: self.paper }
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }
 
     /// Returns the left and right sides of the assignment at a position, unless the statement defines a statement

@@ -1,9 +1,9 @@
 //! The number of iterations between the definition of a scalar and its use.
 
+use camfort_semantics::flow::{FlowPosition, LoopId, Reaching, SsaValue};
 use smallvec::SmallVec;
 
 use super::context::ValueContext;
-use crate::flow::{FlowPosition, LoopId, Reaching, SsaValue};
 
 /// The number of iterations of each loop between a definition and its use. `None` means that the number varies, and an
 /// unlisted loop has distance 0.

@@ -1,12 +1,12 @@
 //! Integer variables that only ever hold a lower bound of an array: `lb = lbound(b)`.
 
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::values::ExpressionContext;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 use rustc_hash::FxHashMap;
 
 use super::bounded::Bounded;
-use super::expression::ExpressionContext;
-use crate::names::{Resolved, SymbolId};
 
 /// A variable that may hold a copy of a lower bound: a scalar, or an array element with its constant subscript.
 type Holder = (SymbolId, Option<i64>);
@@ -29,7 +29,7 @@ impl BoundCopies {
             return found;
         }
         for (id, statement) in tree.statements.iter_enumerated() {
-            let context = ExpressionContext { tree, resolved, statement: id, paper: false };
+            let context = ExpressionContext { tree, resolved, statement: id };
             if let StatementKind::Assignment { target, value } = &statement.kind
                 && let Some(bounds) = Bounded::of_inquiries(context, value)
                 && let Some(holder) = holder(context, target)

@@ -3,6 +3,8 @@
 //! A fixed index on one path is a boundary case if the loop position selects that path: `if (i == n)`. If data (`if
 //! (u(i) > 0)`) or a switch (`if (periodic)`) selects it, the fixed element counts as a read too.
 
+use camfort_semantics::flow::{FlowPosition, LoopId};
+use camfort_semantics::names::SymbolId;
 use camfort_syntax::{
     BinaryOperator, CaseRange, ConstructId, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
     declarative,
@@ -12,8 +14,6 @@ use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexAtom, IndexSelection, combined};
 use super::jump::jumps;
-use crate::flow::{FlowPosition, LoopId};
-use crate::names::SymbolId;
 
 impl ValueContext<'_> {
     /// Returns the kind of condition (none, a test of a loop counter, or a test of data) under which execution passes

@@ -3,13 +3,13 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
+use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
+use camfort_semantics::names::SymbolId;
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::index::{Index, IndexSum};
 use super::jump::Jump;
-use crate::flow::{FlowPosition, LoopId, VariableId};
-use crate::names::SymbolId;
 
 /// A position and the scalar that is queried there.
 type ScalarAtPosition = (FlowPosition, SymbolId);

@@ -3,12 +3,12 @@
 //!
 //! `mod(i - 2 + n, n) + 1` is *i - 1* except where it wraps around, and `min(i + 1, n)` is *i + 1* except at the edge.
 
+use camfort_semantics::names::SymbolId;
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
 use camfort_syntax::{Argument, ArgumentList, Expression};
 
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexSelection, IndexSum, computed};
-use crate::names::SymbolId;
 
 /// The smallest period of a periodic index that is recognised. With a shorter period, two steps forward reach the same
 /// element as one or two steps backward.
