@@ -1,4 +1,4 @@
-//! `camfort-rs guard`: compares a program with an older version, or writes a lock file for a later comparison.
+//! `camfort-rs guard`: compares a program with an older version.
 
 use std::collections::{BTreeMap, HashMap};
 use std::io;
@@ -6,15 +6,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::edit::{self, LineChange, NewFile, refuse_escaping_links};
+use camfort_diagnostics::edit::{self, LineChange, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
-use camfort_guard::base::{self, Base};
-use camfort_guard::{
-    ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Sides, fixes, lock,
-};
+use camfort_guard::base;
+use camfort_guard::{ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Sides, fixes};
 use camfort_project::workspace::discovery::{self, Exclusions};
-use camfort_project::workspace::program::Program;
-use camfort_project::workspace::{Driver, Project, SourceOptions, files};
+use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::{Driver, Project, SourceOptions};
 use camfort_source::SourceTexts;
 use camfort_stencil::CheckOptions;
 use clap::Args;
@@ -33,8 +31,6 @@ Examples:
   camfort-rs guard                          compare with the last commit
   camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
   camfort-rs guard --base ../v1.2 .         compare with another directory
-  camfort-rs guard --save arrays.lock src/  record the arrays and their uses in a lock file
-  camfort-rs guard --base arrays.lock src/  compare with that lock file later
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
   camfort-rs guard --base main --diff --fix-code
                                             show the new subscripts of the stale uses as a diff
@@ -50,13 +46,10 @@ pub(super) struct GuardArguments {
     /// Files, or directories to search for Fortran files [default: .]
     #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
-    /// Compare with this directory, lock file or git revision (a tag, a branch, `HEAD~3`); the repository is the one
-    /// that contains the first path
-    #[arg(long, value_name = "DIR|LOCK|REV", default_value = "HEAD")]
+    /// Compare with this directory or git revision (a tag, a branch, `HEAD~3`); the repository is the one that
+    /// contains the first path
+    #[arg(long, value_name = "DIR|REV", default_value = "HEAD")]
     pub base: String,
-    /// Record every array and its uses in a lock file, for a later comparison
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["base", "fix", "diff"])]
-    pub save: Option<PathBuf>,
     /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
@@ -99,7 +92,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let flags = run::flags(&paths, &arguments.source, options);
     let mut settings = run::settings(flags, &paths, &arguments.source)?;
     let base = Path::new(&arguments.base);
-    if base.is_dir() && arguments.save.is_none() {
+    if base.is_dir() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
         settings.source.roots = settings.source.roots.with_directory(base);
         let headers = &settings.source.headers;
@@ -121,72 +114,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if found.files.is_empty() && found.unreadable.is_empty() {
         run::report_no_files(&found, terminal);
     }
-    let all_read = found.unreadable.is_empty();
-    let exit = match &arguments.save {
-        Some(file) if found.files.is_empty() || !all_read => {
-            bail!("'{}' was not written, because some paths could not be read", file.display())
-        }
-        Some(file) => {
-            let program = Program::beside(found.files, &settings.source, file);
-            save(&driver, &settings, &program, file, options.quiet, terminal)?
-        }
-        None => {
-            let (base, program) =
-                base::open(&arguments.base, &paths.paths, found.files, &settings.source, &exclusions)?;
-            compare(&driver, arguments, &settings, &base, program, terminal)?
-        }
-    };
-    Ok(if all_read { exit } else { Exit::Failure })
-}
-
-/// Writes the lock file.
-fn save(
-    driver: &Driver,
-    settings: &Settings,
-    program: &Program,
-    file: &Path,
-    quiet: bool,
-    terminal: &mut Terminal,
-) -> anyhow::Result<Exit> {
-    let looks = 2 * program.files.len();
-    let (recorded, _) = with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.program(program));
-    recorded.failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-    if !recorded.failures.is_empty() {
-        bail!("'{}' was not written, because some files could not be read", file.display());
-    }
-    let write = || {
-        let mut new = NewFile::begin(file)?;
-        lock::write(&recorded.snapshot, &mut files::LimitedWriter::new(&mut new))?;
-        new.finish()
-    };
-    write().map_err(|error| {
-        let what = match error.kind() {
-            io::ErrorKind::FileTooLarge => "cannot be written (--base also accepts a git revision)",
-            _ => "cannot be written",
-        };
-        anyhow::Error::new(error).context(format!("'{}' {what}", file.display()))
-    })?;
-    if !quiet {
-        let units = counted(recorded.snapshot.units.len(), "unit");
-        let files = counted(program.files.len(), "file");
-        terminal.note(&format!("{units} of {files} saved in {}", file.display()));
-    }
-    Ok(Exit::Clean)
-}
-
-/// Runs `record` with a `ProgramRecorder`, and shows a progress bar for `looks` file visits.
-fn with_recorder<T>(
-    driver: &Driver,
-    settings: &Settings,
-    looks: usize,
-    quiet: bool,
-    record: impl FnOnce(ProgramRecorder<'_>) -> T,
-) -> T {
-    let mut progress = Progress::new(looks, !quiet);
-    let options = GuardOptions { paper: settings.stencils.paper, rules: RULES };
-    let recorded = record(ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) });
-    progress.finish();
-    recorded
+    let versions = base::open(&arguments.base, &paths.paths, found.files, &settings.source, &exclusions)?;
+    let exit = compare(&driver, arguments, &settings, versions, terminal)?;
+    Ok(if found.unreadable.is_empty() { exit } else { Exit::Failure })
 }
 
 /// Compares the program with the older version that `--base` names, and reports the findings.
@@ -194,14 +124,13 @@ fn compare(
     driver: &Driver,
     arguments: &GuardArguments,
     settings: &Settings,
-    base: &Base,
-    mut program: Program,
+    mut versions: Versions,
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let quiet = arguments.output_options.quiet;
     let output_settings =
         OutputSettings::new(&arguments.output_options, settings, Contents::Findings, arguments.diff, arguments.fix)?;
-    let (mut sides, mut outcome) = examine(driver, settings, base, &program, quiet);
+    let (mut sides, mut outcome) = examine(driver, settings, &versions, quiet);
     // The repairs stay in memory until the comments have been updated for the repaired code.
     let mut edited = EditedFiles::default();
     for _ in 0..MAX_REPAIR_ROUNDS {
@@ -209,8 +138,9 @@ fn compare(
             break;
         }
         let texts = edited.texts.clone();
-        program.options.files = program.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
-        (sides, outcome) = examine(driver, settings, base, &program, quiet);
+        versions.now.options.files =
+            versions.now.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
+        (sides, outcome) = examine(driver, settings, &versions, quiet);
     }
     let failures: Vec<&String> = sides.before.failures.iter().chain(&sides.now.failures).collect();
     failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
@@ -225,14 +155,14 @@ fn compare(
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
     reported.extend(unused_allowances);
     let failed = !failures.is_empty() || !edited.errors.is_empty();
-    let counts = report(groups, footprints, reported, &output_settings, &program.options, terminal)?;
+    let counts = report(groups, footprints, reported, &output_settings, &versions.now.options, terminal)?;
     if !quiet {
         if edits {
             terminal.note(&edit_line(edited.texts.len(), arguments));
         }
         // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
         terminal.lines(&sides.now.coverage.sentence(true));
-        terminal.lines(&closing(&comparison, base, sides.unchanged));
+        terminal.lines(&closing(&comparison, sides.unchanged));
     }
     if arguments.output_options.statistics {
         terminal.lines(&counts.table());
@@ -245,19 +175,18 @@ fn compare(
 }
 
 /// Records both versions and compares them.
-fn examine(driver: &Driver, settings: &Settings, base: &Base, program: &Program, quiet: bool) -> (Sides, GuardOutcome) {
-    let looks = match base {
-        Base::Lock(_) => 2 * program.files.len(),
-        Base::Program(before) => 3 * (before.files.len() + program.files.len()),
-    };
-    let mut sides = with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.sides(base, program));
+fn examine(driver: &Driver, settings: &Settings, versions: &Versions, quiet: bool) -> (Sides, GuardOutcome) {
+    let mut progress = Progress::new(3 * (versions.before.files.len() + versions.now.files.len()), !quiet);
+    let options = GuardOptions { paper: settings.stencils.paper, rules: RULES };
+    let mut sides = ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) }.sides(versions);
+    progress.finish();
     let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
-    let outcome = camfort_guard::examine(driver, &mut sides, program, options);
+    let outcome = camfort_guard::examine(driver, &mut sides, &versions.now, options);
     (sides, outcome)
 }
 
 /// Returns the lines that say what was compared.
-fn closing(comparison: &ProgramComparison, base: &Base, unchanged: usize) -> String {
+fn closing(comparison: &ProgramComparison, unchanged: usize) -> String {
     let mut lines = vec![camfort_guard::closing(comparison)];
     match unchanged {
         0 => {}
@@ -265,9 +194,7 @@ fn closing(comparison: &ProgramComparison, base: &Base, unchanged: usize) -> Str
         _ => lines.push(format!("{unchanged} files are unchanged and unaffected")),
     }
     lines.extend_from_slice(&comparison.footprints.renamings);
-    if matches!(base, Base::Lock(_)) {
-        lines.push("reads and ranges not compared: a lock file does not record them".to_owned());
-    } else if !comparison.footprints.changes.is_empty() {
+    if !comparison.footprints.changes.is_empty() {
         let units = counted(comparison.footprints.changes.len(), "changed unit");
         lines.push(format!("reads and ranges compared in {units}; signs, weights and scalars are not compared"));
     }
@@ -397,7 +324,7 @@ fn report(
 /// A printer of findings, with the source texts that they quote.
 struct FindingPrinter<'m> {
     output: &'m Output,
-    /// The source of the texts. Only its roots may be quoted, because a lock file can place a finding in any file.
+    /// The source of the texts. Only its roots may be quoted.
     source: &'m SourceOptions,
     texts: HashMap<PathBuf, SourceTexts>,
     counts: FindingCounts,

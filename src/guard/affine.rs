@@ -1,7 +1,6 @@
 //! Subscripts and bounds as affine sums over strings, so that `i+1` is recognised as `i` shifted by one.
 //!
-//! An atom is the text, without blanks, of any expression that is not a sum: a name, a reference or a product. Lock
-//! files store a sum as text ([`SumText`]), and [`parse_sum`] reads it back.
+//! An atom is the text, without blanks, of any expression that is not a sum: a name, a reference or a product.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -161,117 +160,13 @@ impl Display for SumText<'_> {
     }
 }
 
-/// Parses the text of a sum.
-pub(super) fn parse_sum(text: &str) -> TextualSum {
-    signed_terms(text).and_then(sum_of_terms).unwrap_or_else(|| TextualSum::atom(text.to_owned()))
-}
-
-fn sum_of_terms(terms: Vec<&str>) -> Option<TextualSum> {
-    let mut sum = TextualSum::default();
-    for term in terms {
-        let sign = usize::from(term.starts_with(['+', '-']));
-        let digits = term[sign..].bytes().take_while(u8::is_ascii_digit).count();
-        let number = term[..sign + digits].parse::<i64>().ok();
-        let (atom, coefficient) = match (number, &term[sign + digits..]) {
-            (Some(number), "") => {
-                sum = sum.checked_add_constant(number)?;
-                continue;
-            }
-            (Some(number), rest) => match rest.strip_prefix('*').filter(|rest| !rest.starts_with('*')) {
-                Some(rest) if is_in_brackets(rest) => (&rest[1..rest.len() - 1], number),
-                Some(rest) if is_factor(rest) => (rest, number),
-                _ => (&term[sign..], if term.starts_with('-') { -1 } else { 1 }),
-            },
-            (None, _) => (&term[sign..], if term.starts_with('-') { -1 } else { 1 }),
-        };
-        sum = sum.checked_add_multiple(&TextualSum::atom(atom.to_owned()), coefficient)?;
-    }
-    Some(sum)
-}
-
-/// Iterates over the bytes outside character constants, with their offsets and nesting depths. A parenthesis has the
-/// same depth as the text that it encloses.
-fn nested_bytes(text: &str) -> impl Iterator<Item = (usize, u8, i32)> {
-    let (mut depth, mut quote) = (0, None);
-    text.bytes().enumerate().filter_map(move |(at, byte)| {
-        let around = depth;
-        match (quote, byte) {
-            (Some(open), _) => {
-                quote = quote.filter(|_| byte != open);
-                return None;
-            }
-            (None, b'\'' | b'"') => {
-                quote = Some(byte);
-                return None;
-            }
-            (None, b'(' | b'[') => depth += 1,
-            (None, b')' | b']') => depth -= 1,
-            (None, _) => {}
-        }
-        Some((at, byte, depth.max(around)))
+/// Returns whether an atom can be written after `2*` without parentheses.
+fn is_factor(atom: &str) -> bool {
+    let mut depth = 0;
+    atom.replace("**", "^").chars().all(|character| {
+        depth += i32::from("([".contains(character)) - i32::from(")]".contains(character));
+        depth > 0 || !"*/<>=".contains(character)
     })
-}
-
-/// Iterates over the bytes outside parentheses and character constants, with their offsets.
-fn outer_bytes(text: &str) -> impl Iterator<Item = (usize, u8)> {
-    nested_bytes(text).filter(|(.., depth)| *depth == 0).map(|(at, byte, _)| (at, byte))
-}
-
-/// Returns whether one pair of parentheses encloses the whole expression.
-fn is_in_brackets(text: &str) -> bool {
-    let is_inside = |(at, byte, depth)| depth > 1 || depth == 1 && (byte != b')' || at + 1 == text.len());
-    text.starts_with('(') && text.ends_with(')') && nested_bytes(text).all(is_inside)
-}
-
-/// Returns whether an expression can be written after `2*` without parentheses.
-fn is_factor(text: &str) -> bool {
-    let is_power = |at: usize| text[at + 1..].starts_with('*') || text[..at].ends_with('*');
-    !is_in_brackets(text)
-        && outer_bytes(text).all(|(at, byte)| match byte {
-            b'*' => is_power(at),
-            b'/' | b'<' | b'>' | b'=' => false,
-            _ => true,
-        })
-}
-
-/// Splits a sum into its signed terms. Returns `None` if the text has a comparison or a named operator, which binds
-/// less tightly than addition.
-fn signed_terms(text: &str) -> Option<Vec<&str>> {
-    let mut terms = Vec::new();
-    let mut from = 0;
-    for (at, byte) in outer_bytes(text) {
-        match byte {
-            b'<' | b'>' | b'=' => return None,
-            b'.' if is_named_operator(&text[at + 1..]) => return None,
-            b'+' | b'-' if at > from && ends_operand(&text[from..at]) => {
-                terms.push(&text[from..at]);
-                from = at;
-            }
-            _ => {}
-        }
-    }
-    terms.push(&text[from..]);
-    Some(terms)
-}
-
-/// Returns whether a string starts with a dotted operator whose first dot was removed, such as `and.`.
-fn is_named_operator(text: &str) -> bool {
-    let letters = text.bytes().take_while(u8::is_ascii_alphabetic).count();
-    letters > 0 && text[letters..].starts_with('.')
-}
-
-/// Returns whether a string ends with a complete operand, and not with an operator or an exponent letter.
-fn ends_operand(text: &str) -> bool {
-    let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$' | b'.');
-    let word = text.len() - text.bytes().rev().take_while(is_part).count();
-    let word = &text[word..];
-    let is_number = word.starts_with(|c: char| c.is_ascii_digit() || c == '.') && !word.contains('_');
-    match text.bytes().last() {
-        Some(b'e' | b'd' | b'q') if is_number => false,
-        Some(b'.') => is_number,
-        Some(b'+' | b'-' | b'*' | b'/' | b'%' | b',' | b':') | None => false,
-        Some(_) => true,
-    }
 }
 
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
@@ -330,18 +225,6 @@ impl SymbolicSubscript {
         }
     }
 
-    /// Parses a subscript from the text that its `Display` implementation writes.
-    pub fn parse(text: &str) -> Self {
-        let parts = split(text, ':');
-        let bound = |at: usize| parts.get(at).filter(|text| !text.is_empty()).map(|text| parse_sum(text));
-        match parts.as_slice() {
-            ["*"] => SymbolicSubscript::Star(None),
-            [_, "*"] => SymbolicSubscript::Star(bound(0)),
-            [index] => SymbolicSubscript::Index(parse_sum(index)),
-            _ => SymbolicSubscript::Section(bound(0), bound(1), bound(2)),
-        }
-    }
-
     /// Applies a function to each index, bound and stride of the subscript.
     #[must_use]
     pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
@@ -371,20 +254,6 @@ impl Display for SymbolicSubscript {
     }
 }
 
-/// Splits a string at the separators outside parentheses and character constants.
-pub(super) fn split(text: &str, separator: char) -> Vec<&str> {
-    let mut from = 0;
-    let mut parts = Vec::new();
-    for (at, byte) in outer_bytes(text) {
-        if char::from(byte) == separator {
-            parts.push(&text[from..at]);
-            from = at + 1;
-        }
-    }
-    parts.push(&text[from..]);
-    parts
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -404,11 +273,12 @@ mod tests {
     }
 
     #[test]
-    fn the_text_of_a_sum_gives_the_sum_back() {
+    fn a_sum_is_written_in_normal_form() {
         let cases = [
             ("1 + i - 2", "i-1"),
             ("n - (i - 3*j) + i", "3*j+n"),
             ("-(i + 1)", "-i-1"),
+            ("i - i", "0"),
             ("2*n/2", "2*n/2"),
             ("2*(n/2)", "2*(n/2)"),
             ("-3*(a*b) + 4", "-3*(a*b)+4"),
@@ -423,11 +293,8 @@ mod tests {
             ("9223372036854775807 + 1 + i", "9223372036854775807+1+i"),
         ];
         for (written, expected) in cases {
-            let (sum, text) = sum(written);
-            assert_eq!(text, expected, "{written}");
-            assert_eq!(parse_sum(&text), sum, "{written}");
+            assert_eq!(sum(written).1, expected, "{written}");
         }
-        assert_eq!(parse_sum("0"), TextualSum::constant(0));
     }
 
     #[test]

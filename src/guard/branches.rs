@@ -30,14 +30,13 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, further: Vec<Unit
 
 /// Returns the union of two sequences of statements, in source order.
 fn interleaved(known: &[StatementSnapshot], further: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
-    let start = |statement: &StatementSnapshot| statement.place.0.clone().map(|(path, start, _)| (path, start));
+    let start = |statement: &StatementSnapshot| (Arc::clone(&statement.place.path), statement.place.start);
     let positions: FxHashMap<_, usize> = known.iter().map(start).zip(0..).collect();
     let (mut merged, mut copied) = (Vec::new(), 0);
     for statement in further {
-        let own = start(statement);
-        let position = positions.get(&own);
+        let position = positions.get(&start(statement));
         let is_earlier = |other: &&StatementSnapshot| {
-            own.as_ref().zip(start(other)).is_some_and(|(own, other)| own.0 == other.0 && other.1 < own.1)
+            other.place.path == statement.place.path && other.place.start < statement.place.start
         };
         let end = position.map_or_else(|| copied + known[copied..].iter().take_while(is_earlier).count(), |at| at + 1);
         merged.extend_from_slice(&known[copied..end.max(copied)]);

@@ -2,12 +2,13 @@
 
 use std::collections::HashMap;
 
+use camfort_syntax::UnitKind;
 use camfort_syntax::intrinsics::{self, ResultShape};
 
 use super::affine::SymbolicSubscript;
 use super::aligned::Aligned;
 use super::changes::ChangedArrays;
-use super::disambiguate::{INTERFACE_BODY, nearest, plain_name};
+use super::disambiguate::{nearest, plain_name};
 use super::report::UseClass;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, list, own_name};
 use super::verdict::UseVerdict;
@@ -57,12 +58,13 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
     pub(super) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
-        if unit.kind != INTERFACE_BODY {
+        if unit.kind != UnitKind::InterfaceBody {
             return Vec::new();
         }
         let name = plain_name(&unit.name);
         let units = self.new.get(name).map(Vec::as_slice).unwrap_or_default();
-        let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != INTERFACE_BODY).collect();
+        let procedures: Vec<&&UnitSnapshot> =
+            units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
         let ([procedure], Some(body)) = (procedures.as_slice(), units.iter().find(|one| one.name == unit.name)) else {
             return Vec::new();
         };
@@ -187,11 +189,11 @@ fn callee<'s>(
     let mut found = None;
     while let (None, Some(name)) = (found, at) {
         let wanted = format!("{name}::{procedure}");
-        found = units.iter().find(|unit| unit.name == wanted && unit.kind != INTERFACE_BODY);
+        found = units.iter().find(|unit| unit.name == wanted && unit.kind != UnitKind::InterfaceBody);
         at = host(&name);
     }
     // Prefer the real procedure to an interface body.
-    let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != INTERFACE_BODY).collect();
+    let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
     let unit = match (found, procedures.as_slice()) {
         (Some(unit), _) => unit,
         (None, []) => units.first()?,

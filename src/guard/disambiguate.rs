@@ -9,10 +9,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name};
+use camfort_syntax::UnitKind;
 
-/// The `kind` string of a unit that is an interface body.
-pub(super) const INTERFACE_BODY: &str = "interface body";
+use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name};
 
 /// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
 /// unique.
@@ -69,7 +68,7 @@ pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
 /// Maps the name of each top-level unit to the files that define such a unit.
 fn owners(snapshot: &Snapshot) -> BTreeMap<String, BTreeSet<String>> {
     let mut owners: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for unit in snapshot.units.iter().filter(|unit| unit.kind != INTERFACE_BODY && !unit.name.contains("::")) {
+    for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && !unit.name.contains("::")) {
         owners.entry(unit.name.clone()).or_default().insert(unit.file.clone());
     }
     owners

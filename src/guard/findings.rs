@@ -118,15 +118,15 @@ pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<Array
 }
 
 fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
-    let allocated = array.allocation.as_ref().and_then(|allocation| allocation.place.location());
-    let place = allocated.or_else(|| array.now.as_ref()?.place.location());
-    let location = place.or_else(|| array.uses.iter().find_map(|used| used.place.location()))?;
+    let allocated = array.allocation.as_ref().map(|allocation| &allocation.place);
+    let declared = array.now.as_ref().map(|declaration| &declaration.place);
+    let location = allocated.or(declared).or(array.uses.first().map(|used| &used.place))?.location();
     let message = speller.sentence(&headline(array), &location);
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.remark(counts(array));
     heading.record(ArrayRecord::NAME, &record);
-    let uses = array.uses.iter().filter_map(|used| finding(array, used, speller)).collect();
+    let uses = array.uses.iter().map(|used| finding(array, used, speller)).collect();
     Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
@@ -193,7 +193,7 @@ fn counts(array: &ArrayReport) -> String {
     }
 }
 
-fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Option<Finding> {
+fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Finding {
     let rule: &'static Rule = match used.class {
         UseClass::DiffersOtherwise => &rules::UNEXPLAINED_USE_CHANGE,
         UseClass::StillOld => &rules::STALE_ARRAY_USE,
@@ -201,7 +201,7 @@ fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Opt
         UseClass::NotCompared => &rules::USE_NOT_COMPARED,
         UseClass::Follows => &rules::USE_FOLLOWS,
     };
-    let location = used.place.location()?;
+    let location = used.place.location();
     let message = match used.class {
         UseClass::Follows => format!("This use of '{}' matches the new layout", array.array),
         _ => used.why.clone(),
@@ -209,12 +209,12 @@ fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Opt
     let spelt = |sentence: &str| speller.sentence(sentence, &location);
     let mut finding = Finding::new(rule, location.clone(), spelt(&message));
     finding.notes = used.notes.iter().cloned().map(Note::Remark).collect();
-    let blamed = used.subscripts.iter().filter_map(|(place, label)| Some((place.location()?, spelt(label))));
+    let blamed = used.subscripts.iter().map(|(place, label)| (place.location(), spelt(label)));
     finding.marks = blamed.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     let class = used.class.name();
     let unit = speller.identity(&used.unit, &location);
     finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
-    Some(finding)
+    finding
 }
 
 /// Returns the G008 and G009 findings that no comment suppresses, in source order. A difference that recurs in a file

@@ -72,11 +72,9 @@ impl Comments<'_> {
     /// Returns the files that contain an array use listed in the comparison.
     fn listed(&self, now: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-        let paths: HashSet<PathBuf> = uses.filter_map(|used| Some(used.statement.location()?.path)).collect();
-        let is_listed = |unit: &&UnitSnapshot| {
-            let mut statements = unit.statements.iter();
-            statements.any(|statement| statement.place.location().is_some_and(|at| paths.contains(&at.path)))
-        };
+        let paths: HashSet<&PathBuf> = uses.map(|used| &*used.statement.path).collect();
+        let is_listed =
+            |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.place.path));
         let names: HashSet<&str> = now.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
         let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));
         files.map(|file| file.path.clone()).collect()

@@ -4,8 +4,7 @@
 //! compares each use before and after the change. For all other arrays, the `footprint` module shows which reads and
 //! ranges differ.
 //!
-//! - *snapshot*: a program reduced to its arrays and their uses, built from sources ([`ProgramRecorder`]) or from a
-//!   lock file ([`lock`]);
+//! - *snapshot*: a program reduced to its arrays and their uses, built by a [`ProgramRecorder`];
 //! - *layout*: the mapping from an array's old dimensions to its new ones, and the shift of their indices;
 //! - *use*: one reference to an array. It *follows* the change (is up to date) if it equals the old use, transformed by
 //!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
@@ -32,7 +31,6 @@ mod findings;
 pub mod fixes;
 mod footprint;
 mod layout;
-pub mod lock;
 mod matching;
 mod out_of_date;
 mod outcome;

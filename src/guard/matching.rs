@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_syntax::UnitKind;
 use similar::{Algorithm, DiffOp};
 
 use super::affine::renamed;
@@ -30,10 +31,10 @@ pub(super) fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
         new_free: vec![true; new.units.len()],
         pairs: Vec::new(),
     };
-    matching.by_key(|unit| (unit.name.clone(), unit.kind.clone(), unit.file.clone()));
-    matching.by_key(|unit| (unit.name.clone(), unit.kind.clone(), String::new()));
+    matching.by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
+    matching.by_key(|unit| (unit.name.clone(), unit.kind, String::new()));
     matching.by_contents();
-    matching.by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind.clone(), unit.file.clone()));
+    matching.by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind, unit.file.clone()));
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
 }
@@ -55,7 +56,7 @@ impl UnitMatching<'_> {
 
     /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
     /// same number of units with that key.
-    fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, String, String)) {
+    fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
             let mut by_key: BTreeMap<_, Vec<usize>> = BTreeMap::new();
             for (at, unit) in units.iter().enumerate().filter(|(at, _)| free[*at]) {

@@ -63,17 +63,13 @@ impl<'c> UseOutcomes<'c> {
         for array in &comparison.arrays {
             let shift = array.layout.shift.iter().any(|&shift| shift != 0);
             for used in &array.uses {
-                if let Some(statement) = used.statement.location() {
-                    let outcome = outcomes
-                        .statements
-                        .entry(position(&statement))
-                        .or_insert(StatementOutcome { follow: true, shift: false });
-                    outcome.follow &= used.class == UseClass::Follows;
-                    outcome.shift |= shift;
-                }
-                if let Some(reference) = used.place.location() {
-                    outcomes.references.insert(position(&reference), &array.layout);
-                }
+                let outcome = outcomes
+                    .statements
+                    .entry(position(&used.statement.location()))
+                    .or_insert(StatementOutcome { follow: true, shift: false });
+                outcome.follow &= used.class == UseClass::Follows;
+                outcome.shift |= shift;
+                outcomes.references.insert(position(&used.place.location()), &array.layout);
             }
         }
         outcomes

@@ -25,7 +25,7 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
     let recorder = FileRecorder::new(tree, resolved);
     let of_unit = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
         name: tree.unit_path(id),
-        kind: kind_name(unit.kind).to_owned(),
+        kind: unit.kind,
         file: file.to_owned(),
         dummies: dummies(tree, id),
         arrays: Vec::new(),
@@ -48,9 +48,6 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
         if let Some(computation) = computation {
             let texts = computation.specifications.iter().map(|specification| specification.text.clone());
             statement.specifications = exact(texts);
-            let reasons = computation.unspecified.iter();
-            let reasons = reasons.map(|array| (array.variable.clone(), array.reason.name().to_owned()));
-            statement.unspecified = exact(reasons);
         }
         Arc::make_mut(&mut unit.statements).push(statement);
     }
@@ -65,20 +62,6 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
 /// Returns the paths of a file and of its included files, each with the base offset of its text.
 fn paths(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
     tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect()
-}
-
-fn kind_name(kind: UnitKind) -> &'static str {
-    match kind {
-        UnitKind::MainProgram => "program",
-        UnitKind::Module => "module",
-        UnitKind::Submodule => "submodule",
-        UnitKind::BlockData => "block data",
-        UnitKind::Template => "template",
-        UnitKind::Subroutine => "subroutine",
-        UnitKind::Function => "function",
-        UnitKind::ModuleProcedure => "module procedure",
-        UnitKind::InterfaceBody => "interface body",
-    }
 }
 
 fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
@@ -134,7 +117,7 @@ impl<'t> FileRecorder<'t> {
     pub(super) fn place(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
         let at = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
-        Provenance(self.paths.get(at).map(|(_, path)| (path.clone(), start, end)))
+        Provenance { path: Arc::clone(&self.paths[at].1), start, end }
     }
 
     pub(super) fn text(&self, name: Name) -> &str {
@@ -289,7 +272,6 @@ impl<'t> FileRecorder<'t> {
             loops: exact(loops.into_iter()),
             uses: exact(uses.into_iter()),
             specifications: ThinVec::new(),
-            unspecified: ThinVec::new(),
             place: self.place(statement.span),
         })
     }
@@ -339,7 +321,7 @@ fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
 }
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
-#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements, and lock files hold them")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
 fn head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {
         let parts: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();

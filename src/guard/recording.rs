@@ -8,11 +8,11 @@ use std::sync::Arc;
 use camfort_diagnostics::counts::Additive;
 use camfort_diagnostics::{Allowances, Registry, Rule, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
-use camfort_project::workspace::program::{Program, SourceFile};
+use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+use camfort_syntax::UnitKind;
 
 use super::affected::{Concern, Words, concerns, keep_concerned};
-use super::base::Base;
 use super::branches::{add_configuration, builds};
 use super::footprint;
 use super::record::units;
@@ -94,13 +94,13 @@ impl Analysis for Guard {
 pub struct Recorded {
     /// The recorded program units.
     pub snapshot: Snapshot,
-    /// The letter case of the program's names. It is empty for a lock file.
+    /// The letter case of the program's names.
     pub spellings: ProgramSpellings,
     /// The `allow` comments in the program's files.
     pub allowances: Allowances,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
-    /// How much of the program was analysed. A lock file does not record this.
+    /// How much of the program was analysed.
     pub coverage: Coverage,
 }
 
@@ -134,11 +134,6 @@ pub struct ProgramRecorder<'r> {
 }
 
 impl ProgramRecorder<'_> {
-    /// Records all files of a program, visiting each file twice.
-    pub fn program(&mut self, program: &Program) -> (Recorded, Project) {
-        self.files(program, &program.paths(), &program.files, &|_, _, _| {})
-    }
-
     /// Records the given files of a program. Modules that other files define are available during the analysis.
     /// `adapt` edits the units of each file before they are stored.
     fn files(
@@ -185,24 +180,8 @@ impl ProgramRecorder<'_> {
         (recorded, project)
     }
 
-    /// Records a program and the version that it is compared with.
-    pub fn sides(&mut self, base: &Base, program: &Program) -> Sides {
-        match base {
-            Base::Lock(snapshot) => {
-                let (now, project) = self.program(program);
-                Sides {
-                    before: Recorded { snapshot: snapshot.clone(), ..Recorded::default() },
-                    now,
-                    project,
-                    unchanged: 0,
-                }
-            }
-            Base::Program(before) => self.versions(before, program),
-        }
-    }
-
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
-    fn versions(&mut self, before: &Program, now: &Program) -> Sides {
+    pub fn sides(&mut self, Versions { before, now }: &Versions) -> Sides {
         let (concern_of, of_changed) = self.concerns(before, now);
         let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
         let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
@@ -276,10 +255,10 @@ impl ProgramRecorder<'_> {
 }
 
 /// The key that identifies a unit across versions: its name, kind and file.
-type UnitKey<'u> = (&'u str, &'u str, &'u str);
+type UnitKey<'u> = (&'u str, UnitKind, &'u str);
 
 fn key(unit: &UnitSnapshot) -> UnitKey<'_> {
-    (&unit.name, &unit.kind, &unit.file)
+    (&unit.name, unit.kind, &unit.file)
 }
 
 fn by_key(snapshot: &Snapshot) -> HashMap<UnitKey<'_>, &UnitSnapshot> {

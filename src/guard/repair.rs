@@ -43,10 +43,8 @@ pub(super) fn suggest<'f>(
     findings: impl Iterator<Item = &'f mut Finding>,
 ) {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-    let repairs: BTreeMap<_, _> = uses
-        .filter_map(|used| used.repair.as_ref().zip(used.place.location()))
-        .map(|(repair, at)| (at, repair))
-        .collect();
+    let repairs: BTreeMap<_, _> =
+        uses.filter_map(|used| used.repair.as_ref().map(|repair| (used.place.location(), repair))).collect();
     let stale: BTreeSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
     let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale.contains(path)).collect();
     let of_file =

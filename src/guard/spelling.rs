@@ -1,8 +1,8 @@
 //! Restores the source's letter case of the names in findings.
 //!
-//! Snapshots and lock files are in lower case, so the spellings are stored separately and substituted into each
-//! message. The finding's own source lines are not enough: a message may name a module, a dummy argument in another
-//! file, or a bound that was removed.
+//! Snapshots are in lower case, so the spellings are stored separately and substituted into each message. The finding's
+//! own source lines are not enough: a message may name a module, a dummy argument in another file, or a bound that was
+//! removed.
 
 use std::cmp::Ordering;
 use std::path::PathBuf;

@@ -361,8 +361,8 @@ impl<'s> ComparedStatement<'_, 's> {
         for (odd, dimension) in self.odd_ones(&used.array, layout) {
             let name = odd.text();
             let why = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
-            let place = odd.places.get(dimension).cloned().unwrap_or_default();
-            let subscripts = vec![(place, String::new())];
+            let subscripts =
+                Vec::from_iter(odd.places.get(dimension).map(|subscript| (subscript.clone(), String::new())));
             reported.push(ComparedUse {
                 notes: notes.clone(),
                 subscripts,

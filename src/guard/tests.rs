@@ -1,21 +1,19 @@
 //! Tests guard on pairs of small programs.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
 
 use super::affected::{Words, keep_concerned};
-use super::snapshot::{Provenance, exact};
-use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass, lock};
+use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     let project = Project::load(&[], SourceOptions::default());
     let session: Session<'_, Guard> = Session::new(&project, GuardOptions::default());
     let mut units: Vec<_> =
         files.iter().flat_map(|(name, text)| session.analyse(&project.view(Path::new(name), *text)).units).collect();
-    units.sort_by_key(|unit| (unit.name.clone(), unit.kind.clone(), unit.file.clone()));
+    units.sort_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
     Snapshot { units }
 }
 
@@ -30,9 +28,7 @@ fn compared(before: &str, now: &str) -> ProgramComparison {
 /// Returns the line, verdict and message of each use that is suspicious or cannot be compared.
 fn reported(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses).filter(|used| used.class < UseClass::Follows);
-    let mut reported: Vec<_> = uses
-        .map(|used| (used.place.location().map_or(0, |place| place.start.line), used.class, used.why.clone()))
-        .collect();
+    let mut reported: Vec<_> = uses.map(|used| (used.place.start.line, used.class, used.why.clone())).collect();
     reported.sort();
     reported
 }
@@ -68,64 +64,10 @@ subroutine step(a, b, n)
   end do
 ";
 
-fn lock_text(snapshot: &Snapshot) -> String {
-    let mut bytes = Vec::new();
-    lock::write(snapshot, &mut bytes).expect("it can be written");
-    String::from_utf8(bytes).expect("it is text")
-}
-
 #[test]
-fn a_lock_file_gives_the_same_result_as_the_sources() {
-    for text in [
-        STEP,
-        include_str!("../../corpus/examples/ocean_tracer.f90"),
-        include_str!("../../corpus/examples/multigrid_2d.f90"),
-    ] {
-        let before = snapshot(&[("a.f90", text)]);
-        let locked = lock_text(&before);
-        let mut read = lock::read(&locked).expect("it can be read");
-        for unit in &mut read.units {
-            for used in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {
-                let count = used.subscripts.as_ref().map_or(0, |all| all.len());
-                used.places = exact(vec![Provenance::default(); count].into_iter());
-            }
-        }
-        for (one, other) in before.units.iter().zip(&read.units) {
-            assert_eq!(one.arrays, other.arrays);
-            for (one, other) in one.statements.iter().zip(other.statements.iter()) {
-                assert_eq!(
-                    one.uses.iter().map(ToString::to_string).collect::<Vec<_>>(),
-                    other.uses.iter().map(ToString::to_string).collect::<Vec<_>>()
-                );
-                assert_eq!(
-                    (&one.head, one.hash, one.depth, &one.loops),
-                    (&other.head, other.hash, other.depth, &other.loops)
-                );
-                assert_eq!(one.specifications, other.specifications);
-            }
-        }
-        assert_eq!(lock_text(&read), locked);
-        assert!(reported(&compare(read, before)).is_empty());
-    }
-}
-
-#[test]
-fn a_lock_file_holds_no_line_numbers() {
+fn a_snapshot_does_not_depend_on_line_numbers() {
     let moved = format!("! a comment\n\n\n{}", STEP.replace("  integer", "\n  integer"));
-    let text = |source: &str| lock_text(&snapshot(&[("a.f90", source)]));
-    assert_eq!(text(STEP), text(&moved));
-}
-
-#[test]
-fn damaged_and_foreign_lock_files_are_refused() {
-    let text = lock_text(&snapshot(&[("a.f90", STEP)]));
-    assert!(lock::read(&text[..text.len() / 2]).is_err());
-    assert!(
-        lock::read(&text.replace("lock\": 1", "lock\": 99"))
-            .is_err_and(|error| error.to_string().contains("version 99"))
-    );
-    assert!(lock::read(&text.replace("read step::temp(i-1,j)", "peek step::temp(i-1,j)")).is_err());
-    assert!(lock::read("{}").is_err());
+    assert_eq!(snapshot(&[("a.f90", STEP)]), snapshot(&[("a.f90", &moved)]));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use super::settings::GuardSettings;
 
 /// The comparison of a project with an older version of itself.
 pub(super) struct ProjectComparison<'g> {
-    /// The older version: a revision, a directory or a lock file.
+    /// The older version: a revision or a directory.
     pub base: &'g str,
     /// The editor's workspace folders.
     pub roots: &'g [PathBuf],
@@ -30,10 +30,10 @@ impl ProjectComparison<'_> {
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, paper, rules, levels } = self.settings;
-        let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
+        let versions = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
         let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
-        let mut sides = recorder.sides(&base, &program);
+        let mut sides = recorder.sides(&versions);
         let comparison = guard::compare(&mut sides.before.snapshot, &mut sides.now.snapshot);
         let mut findings = Vec::new();
         for group in guard::groups(&comparison, sides.speller()) {

@@ -34,16 +34,18 @@ end subroutine
 
 const CONFIGURATION: &str = "[[files]]\nglob = \"*.fypp\"\npreprocess = \"awk -f ../expand.awk\"\n";
 
+const FILES: [(&str, &str); 3] = [("src/a.fypp", SOURCE), ("expand.awk", EXPAND), ("camfort.toml", CONFIGURATION)];
+
 fn folder() -> Folder {
-    Folder::with(&[("src/a.fypp", SOURCE), ("expand.awk", EXPAND), ("camfort.toml", CONFIGURATION)])
+    Folder::with(&FILES)
 }
 
 #[test]
 fn the_commands_of_a_configuration_that_was_found_are_not_run() {
     let commands: [&[&str]; 5] =
-        [&["infer", "--report"], &["check"], &["survey"], &["guard", "--save", "x.lock"], &["debug", "tree"]];
+        [&["infer", "--report"], &["check"], &["survey"], &["guard", "--base", "old"], &["debug", "tree"]];
     for command in commands {
-        let folder = folder();
+        let folder = Folder::with(&[&FILES[..], &[("old/a.f90", crate::common::KERNEL)]].concat());
         let path = if command[0] == "debug" { "src/a.fypp" } else { "src" };
         let ran = folder.run(&[command, &[path]].concat());
         assert!(ran.notes.contains("camfort.toml:3: 'awk -f ../expand.awk' was not run"), "{command:?}: {}", ran.notes);

@@ -37,7 +37,7 @@ fn findings(ran: &Ran) -> Vec<String> {
 }
 
 #[test]
-fn a_revision_a_directory_and_a_lock_file_give_the_same() {
+fn a_revision_and_a_directory_give_the_same() {
     let folder = repository();
     let by_revision = folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
     assert_eq!(
@@ -57,15 +57,6 @@ fn a_revision_a_directory_and_a_lock_file_give_the_same() {
     git(&folder, ".", &["worktree", "add", "--quiet", "../before", "v1"], "");
     let by_directory = folder.run(&["guard", "--base", "../before", "--format", "concise", "."]);
     assert_eq!(findings(&by_directory), findings(&by_revision));
-    let saved = folder.run_in("../before", &["guard", "--save", "arrays.lock", "."]);
-    assert_eq!(saved.status, 0, "{}", saved.notes);
-    let lock = fs::read_to_string(folder.path("../before/arrays.lock")).expect("written");
-    fs::write(folder.path("arrays.lock"), &lock).expect("writable");
-    let by_lock = folder.run(&["guard", "--base", "arrays.lock", "--format", "concise", "."]);
-    assert_eq!(findings(&by_lock), findings(&by_revision));
-    // Saving again gives the same file.
-    folder.run_in("../before", &["guard", "--save", "arrays.lock", "."]);
-    assert_eq!(fs::read_to_string(folder.path("../before/arrays.lock")).expect("written"), lock);
     fs::remove_dir_all(folder.path("../before")).expect("it was there");
 }
 
@@ -93,16 +84,12 @@ fn uses_that_cannot_be_compared_are_reported() {
         assert!(ran.status == 2 && ran.notes.contains(words), "{arguments:?}: {} {}", ran.status, ran.notes);
     };
     fails(&["guard", "--base", "v9", "."], "not a revision of the repository");
-    fails(&["guard", "--base", "src/heat.f90", "."], "not a camfort-rs lock file");
-    fails(&["guard", "--save", "x.lock", "nowhere"], "not written");
-    assert!(!folder.path("x.lock").exists());
+    fails(&["guard", "--base", "src/heat.f90", "."], "is not a directory");
     fs::create_dir(folder.path("empty")).expect("writable");
     fails(&["guard", "--base", "empty", "."], "nothing to compare with");
-    fs::write(folder.path("old.lock"), "{\"camfort-rs lock\": 0, \"units\": []}").expect("writable");
-    fails(&["guard", "--base", "old.lock", "."], "version 0");
-    fs::File::create(folder.path("huge.lock")).and_then(|file| file.set_len((256 << 20) + 1)).expect("writable");
-    fails(&["guard", "--base", "huge.lock", "."], "larger than 256 MB");
-    fs::remove_file(folder.path("huge.lock")).expect("just made");
+    fs::File::create(folder.path("huge.f90")).and_then(|file| file.set_len((256 << 20) + 1)).expect("writable");
+    fails(&["guard", "--base", "v1", "."], "larger than 256 MB");
+    fs::remove_file(folder.path("huge.f90")).expect("just made");
     fails(&["guard", "--base", "v1", "-"], "standard input");
 
     git(&folder, ".", &["commit", "--quiet", "--all", "--message", "Now"], "");

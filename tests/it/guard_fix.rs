@@ -337,19 +337,18 @@ fn a_region_variable_of_a_module_is_renumbered_for_all_files() {
 }
 
 #[test]
-fn components_are_followed_and_a_lock_file_is_as_good_as_the_sources() {
+fn components_are_followed() {
     let text = |declared: &str, first: &str, second: &str| {
         format!(
             "module shapes\n  type grid\n    real :: {declared}\n  end type\n{REGION}contains\n  subroutine step(g, b, w)\n    type(grid) :: g\n    real :: b(10,20), w\n    integer :: i, j\n    != stencil readOnce, r :: t\n    do j = 1, 20\n      do i = 2, 10\n        w = g%{first}\n        b(i,j) = w - g%{second}\n      end do\n    end do\n    do concurrent (j = 1:20, i = 2:10)\n      != stencil readOnce, r :: g%t\n      if (w > 0) b(i,j) = g%{first} - g%{second}\n    end do\n  end subroutine\nend module\n"
         )
     };
     let before = text("t(10,20)", "t(i,j)", "t(i-1,j)");
-    let folder = Folder::with(&[("src/a.f90", &before)]);
+    let folder = Folder::with(&[("src/a.f90", &before), ("before/a.f90", &before)]);
     assert_eq!(folder.run(&["check", "src"]).status, 0);
-    assert_eq!(folder.run(&["guard", "--save", "src/arrays.lock", "src"]).status, 0);
     fs::write(folder.path("src/a.f90"), text("t(20,10)", "t(j,i)", "t(j,i-1)")).unwrap();
     assert_eq!(folder.run(&["check", "src"]).status, 1);
-    let fixed = folder.run(&["guard", "--base", "src/arrays.lock", "--fix", "src"]);
+    let fixed = folder.run(&["guard", "--base", "before", "--fix", "src"]);
     assert_eq!(
         lines_changed(&fixed.output),
         "-!= region :: r = backward(depth=1, dim=1)*pointed(dim=2)\n\

@@ -546,7 +546,7 @@ fn suspicious(before: &Snapshot, now: &str) -> BTreeMap<usize, (UseClass, String
     let starts: Vec<usize> = std::iter::once(0).chain(now.match_indices('\n').map(|(at, _)| at + 1)).collect();
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses).filter(|used| used.class < UseClass::NotCompared);
     uses.map(|used| {
-        let start = used.place.location().expect("from sources").start;
+        let start = used.place.location().start;
         (starts[start.line as usize - 1] + start.column as usize - 1, (used.class, used.why.clone()))
     })
     .collect()

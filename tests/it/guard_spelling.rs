@@ -81,31 +81,23 @@ fn misspelt(text: &str) -> BTreeSet<&str> {
 #[test]
 fn every_name_keeps_its_letter_case() {
     let folder = versions(&[("grid.f90", GRID), ("called.f", CALLED), ("ocean.f90", OCEAN)]);
-    assert_eq!(folder.run_in("before", &["guard", "--save", "../now/arrays.lock"]).status, 0);
-    // A lock file does not record letter case, so the spelling of a removed name is unknown.
-    for (base, unknown) in [("../before", BTreeSet::new()), ("arrays.lock", BTreeSet::from(["zzgone"]))] {
-        for options in [["--format", "concise"], ["-v", "--statistics"], ["-v", "--diff"]] {
-            let ran = folder.run_in("now", &[&["guard", "--base", base], &options[..]].concat());
-            let printed = ran.output + &ran.notes;
-            assert_eq!(misspelt(&printed), unknown, "{printed}");
-        }
-        let output = folder.run_in("now", &["guard", "--base", base, "-v", "--format", "json"]).output;
-        let mut document: serde_json::Value = serde_json::from_str(&output).expect("it is JSON");
-        let mut codes = BTreeSet::new();
-        for finding in document["findings"].as_array_mut().expect("it is a list") {
-            codes.insert(finding["code"].to_string());
-            // The keys that tie uses to their arrays are in lower case.
-            for key in ["/array/name", "/use/array"] {
-                finding.pointer_mut(key).map(serde_json::Value::take);
-            }
-        }
-        assert_eq!(
-            codes.len(),
-            if base == "arrays.lock" { 7 } else { 8 },
-            "every rule that applies is to be seen: {codes:?}"
-        );
-        assert_eq!(misspelt(&document.to_string()), unknown, "{output}");
+    for options in [["--format", "concise"], ["-v", "--statistics"], ["-v", "--diff"]] {
+        let ran = folder.run_in("now", &[&["guard", "--base", "../before"], &options[..]].concat());
+        let printed = ran.output + &ran.notes;
+        assert_eq!(misspelt(&printed), BTreeSet::new(), "{printed}");
     }
+    let output = folder.run_in("now", &["guard", "--base", "../before", "-v", "--format", "json"]).output;
+    let mut document: serde_json::Value = serde_json::from_str(&output).expect("it is JSON");
+    let mut codes = BTreeSet::new();
+    for finding in document["findings"].as_array_mut().expect("it is a list") {
+        codes.insert(finding["code"].to_string());
+        // The keys that tie uses to their arrays are in lower case.
+        for key in ["/array/name", "/use/array"] {
+            finding.pointer_mut(key).map(serde_json::Value::take);
+        }
+    }
+    assert_eq!(codes.len(), 8, "every rule that applies is to be seen: {codes:?}");
+    assert_eq!(misspelt(&document.to_string()), BTreeSet::new(), "{output}");
 }
 
 #[test]

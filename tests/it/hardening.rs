@@ -53,7 +53,7 @@ fn on_a_full_disk_files_stay_as_they_are() {
 
 #[test]
 fn on_a_full_disk_results_of_before_stay() {
-    for arguments in ["survey -o old a.f90", "survey --format rows -o old a.f90", "guard --save old a.f90"] {
+    for arguments in ["survey -o old a.f90", "survey --format rows -o old a.f90"] {
         let folder = Folder::with(&[("a.f90", KERNEL), ("old", "old")]);
         let ran = after(&folder, FULL_DISK, arguments).output().unwrap();
         assert_eq!(ran.status.code(), Some(2), "{arguments}: {}", String::from_utf8_lossy(&ran.stderr));
@@ -185,7 +185,11 @@ fn without_memory_a_run_fails_and_ends() {
 fn names_of_files_and_keys_cannot_inject_commands() {
     let contradicted = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
     let name = "a\n::error::x\u{1b}[31m.f90";
-    let folder = Folder::with(&[(name, &contradicted), ("d/camfort.toml", "\"k\\u001b\\n::error::\" = 1\n")]);
+    let folder = Folder::with(&[
+        (name, &contradicted),
+        ("old/a.f90", KERNEL),
+        ("d/camfort.toml", "\"k\\u001b\\n::error::\" = 1\n"),
+    ]);
     std::os::unix::fs::symlink("nowhere", folder.path("b\n::error::y\u{1b}.f90")).unwrap();
     for arguments in [
         &["infer", "-v", "--report", "."][..],
@@ -193,7 +197,7 @@ fn names_of_files_and_keys_cannot_inject_commands() {
         &["check", "--diff", "."],
         &["check", "--format", "concise", "."],
         &["survey", "."],
-        &["guard", "--save", "lock", "."],
+        &["guard", "--base", "old", "."],
         &["infer", "d"],
     ] {
         let ran = folder.run(arguments);

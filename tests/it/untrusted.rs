@@ -114,10 +114,9 @@ fn a_directory_cannot_replace_the_base_revision() {
 }
 
 /// The commands that write the file `out/a.f90`.
-const WRITERS: [&[&str]; 8] = [
+const WRITERS: [&[&str]; 7] = [
     &["check", "--baseline", "out/a.f90", "--write-baseline", "a.f90"],
     &["check", "--output-file", "out/a.f90", "a.f90"],
-    &["guard", "--save", "out/a.f90", "a.f90"],
     &["infer", "--output", "out", "a.f90"],
     &["infer", "out/a.f90"],
     &["survey", "-o", "out/a.f90", "a.f90"],

@@ -23,20 +23,14 @@ pub struct FootprintChange {
 }
 
 impl FootprintChange {
-    fn new(
-        rule: &'static Rule,
-        place: &Provenance,
-        message: String,
-        remark: String,
-        difference: Vec<String>,
-    ) -> Option<Self> {
-        let mut finding = Finding::new(rule, place.location()?, message);
+    fn new(rule: &'static Rule, place: &Provenance, message: String, remark: String, difference: Vec<String>) -> Self {
+        let mut finding = Finding::new(rule, place.location(), message);
         finding.remark(remark);
-        Some(FootprintChange { finding, difference })
+        FootprintChange { finding, difference }
     }
 
     fn citing<'p>(mut self, places: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
-        let mut locations: BTreeSet<_> = places.filter_map(Provenance::location).collect();
+        let mut locations: BTreeSet<_> = places.map(Provenance::location).collect();
         locations.remove(&self.finding.location);
         locations.into_iter().for_each(|location| self.finding.cite(location, label));
         self
@@ -129,8 +123,8 @@ fn of_range(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let [was, now] = [was, now].map(|range| differing.iter().map(|&at| range[at].to_string()).collect::<Vec<_>>());
     let difference = [merging_key(was, now), vec![verb.to_owned()]].concat();
     let change =
-        FootprintChange::new(&RANGE_CHANGED, &new.place, format!("'{}' {verb}", new.target), remark, difference)?;
-    Some(change.citing(differing.iter().map(|&at| &new.loops[at]), "the range comes from this loop"))
+        FootprintChange::new(&RANGE_CHANGED, &new.place, format!("'{}' {verb}", new.target), remark, difference);
+    Some(change.citing(differing.iter().filter_map(|&at| new.loops[at].as_ref()), "the range comes from this loop"))
 }
 
 /// Returns the reads of `one` that `other` lacks. A read may have moved to one of the `unpaired` assignments, as when a
@@ -184,8 +178,8 @@ fn of_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Op
     let difference = merging_key(lost.keys().map(text).collect(), gained.keys().map(text).collect());
     // An array that only lost offsets has no new read to point at.
     let remaining = new.reads.iter().find(|(read, _)| dropped.contains(read.name.as_str())).map(|(_, place)| place);
-    let place = gained.values().min_by_key(|place| &place.0).or(remaining).unwrap_or(&new.place);
-    let change = FootprintChange::new(&READS_CHANGED, place, message, remark.join("; "), difference)?;
+    let place = gained.values().min_by_key(|place| place.location()).or(remaining).unwrap_or(&new.place);
+    let change = FootprintChange::new(&READS_CHANGED, place, message, remark.join("; "), difference);
     Some(change.citing(remaining.into_iter(), "this array is read at fewer offsets"))
 }
 
@@ -199,7 +193,7 @@ pub(super) fn of_call(old: &Footprint, new: &Footprint, bounds: &[String]) -> Op
         }
     }
     let message = format!("'{}' is called with other bounds", new.target);
-    FootprintChange::new(&RANGE_CHANGED, places.first()?, message, difference.join("; "), difference)
+    Some(FootprintChange::new(&RANGE_CHANGED, places.first()?, message, difference.join("; "), difference))
 }
 
 /// Reports a new temporary array that is read beyond every range for which it is written. It has no earlier range, but
@@ -221,10 +215,10 @@ pub(super) fn of_temporary(array: &str, all: &[Footprint]) -> Option<FootprintCh
                 format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
             let [written, needed] = [shown(first, array, &first.range), shown(reader, array, &needed)];
             let remark = format!("written for {}, read for {}", list(Some(&written)), list(Some(&needed)));
-            let change = FootprintChange::new(&RANGE_CHANGED, &first.place, message, remark, vec![array.to_owned()])?;
+            let change = FootprintChange::new(&RANGE_CHANGED, &first.place, message, remark, vec![array.to_owned()]);
             return Some(
                 change
-                    .citing(first.loops[at..=at].iter(), "the range comes from this loop")
+                    .citing(first.loops[at].iter(), "the range comes from this loop")
                     .citing([place].into_iter(), "read here"),
             );
         }

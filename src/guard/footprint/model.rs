@@ -40,7 +40,7 @@ pub(super) struct Footprint {
     /// The subscripts of the target in terms of the loop variables. Messages show them in place of the origins.
     pub written: Vec<SymbolicSubscript>,
     /// The loop of each dimension, if it has one.
-    pub loops: Vec<Provenance>,
+    pub loops: Vec<Option<Provenance>>,
     pub reads: BTreeMap<ElementRead, Provenance>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
     pub region: u64,

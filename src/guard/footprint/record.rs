@@ -33,8 +33,8 @@ pub(crate) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
     for view in builds(view) {
         for (name, found) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
             let unit = by_name.entry(name).or_default();
-            let known: BTreeSet<_> = unit.all.iter().map(|footprint| footprint.place.0.clone()).collect();
-            unit.all.extend(found.all.into_iter().filter(|footprint| !known.contains(&footprint.place.0)));
+            let known: BTreeSet<_> = unit.all.iter().map(|footprint| footprint.place.location()).collect();
+            unit.all.extend(found.all.into_iter().filter(|footprint| !known.contains(&footprint.place.location())));
             unit.texts.extend(found.texts);
             unit.temporaries.extend(found.temporaries);
             unit.constants = found.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
@@ -245,7 +245,7 @@ impl UnitRecorder<'_, '_> {
             target: target.to_owned(),
             range: indices.iter().enumerate().map(|(at, index)| without_counters(index, Some(at))).collect(),
             written: indices.iter().map(|index| substituted_subscript(index, &named)).collect(),
-            loops: indices.iter().map(|index| header(index).unwrap_or_default()).collect(),
+            loops: indices.iter().map(header).collect(),
             reads: reads.map(|(read, place)| (read.map(|index| without_counters(index, None)), place)).collect(),
             region: region.others,
             place,

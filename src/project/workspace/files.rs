@@ -2,7 +2,7 @@
 
 use std::fmt::{Debug, Formatter};
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -88,32 +88,6 @@ fn check_length(length: u64) -> io::Result<()> {
     Ok(())
 }
 
-/// A writer that fails with [`io::ErrorKind::FileTooLarge`] rather than write more than [`read`] accepts.
-pub struct LimitedWriter<W> {
-    to: W,
-    written: u64,
-}
-
-impl<W> LimitedWriter<W> {
-    /// Wraps a writer.
-    pub fn new(to: W) -> Self {
-        LimitedWriter { to, written: 0 }
-    }
-}
-
-impl<W: Write> Write for LimitedWriter<W> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        check_length(self.written + bytes.len() as u64)?;
-        let count = self.to.write(bytes)?;
-        self.written += count as u64;
-        Ok(count)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.to.flush()
-    }
-}
-
 /// The provider of the contents of source files and included files.
 #[derive(Clone)]
 pub struct Files(ReadFile);
@@ -180,14 +154,6 @@ impl Debug for Files {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn as_much_is_written_as_can_be_read_and_no_more() {
-        let mut writer = LimitedWriter::new(io::sink());
-        let megabyte = vec![0; 1 << 20];
-        (0..MAX_BYTES >> 20).for_each(|_| writer.write_all(&megabyte).expect("within the limit"));
-        assert_eq!(writer.write_all(b"x").map_err(|error| error.kind()), Err(io::ErrorKind::FileTooLarge));
-    }
 
     #[test]
     fn a_text_can_replace_the_bytes_of_a_file() {

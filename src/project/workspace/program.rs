@@ -34,12 +34,6 @@ pub struct Program {
 }
 
 impl Program {
-    /// Creates a program whose files are named relative to the directory of `file`.
-    pub fn beside(files: Vec<PathBuf>, options: &SourceOptions, file: &Path) -> Self {
-        let directory = file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        Program::below(files, options, &paths::resolved(directory))
-    }
-
     /// Creates a program whose files are named relative to a directory.
     fn below(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
         let real = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());

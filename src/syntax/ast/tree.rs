@@ -248,7 +248,7 @@ pub struct Unit {
 }
 
 /// The kinds of program units.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its unit")]
 pub enum UnitKind {
     MainProgram,
