@@ -4,7 +4,6 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
 
@@ -14,6 +13,7 @@ use camfort_syntax::{
     Argument, ArgumentValue, BinaryOperator, DimensionSpec, Expression, ExpressionKind, Literal, LiteralKind,
     NameTable, Section, UnaryOperator,
 };
+use rustc_hash::FxHashMap;
 
 /// An affine sum such as `2*i+n-1`, whose variables are represented by their source text.
 pub(super) type TextualSum = Affine<String>;
@@ -98,13 +98,13 @@ pub(super) fn is_over(sum: &TextualSum, variable: &str) -> bool {
 }
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
-pub(super) fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) -> TextualSum {
+pub(super) fn renamed_sum(sum: &TextualSum, names: &FxHashMap<String, String>) -> TextualSum {
     let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed(atom, names)));
     replaced.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
 /// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
-pub(super) fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
+pub(super) fn renamed(text: &str, names: &FxHashMap<String, String>) -> String {
     if names.is_empty() { text.to_owned() } else { replace_names(text, &|name| names.get(name).cloned()) }
 }
 
@@ -299,7 +299,7 @@ mod tests {
 
     #[test]
     fn sums_are_renamed_and_compared_by_their_terms() {
-        let names = BTreeMap::from([("i".to_owned(), "z".to_owned())]);
+        let names = FxHashMap::from_iter([("i".to_owned(), "z".to_owned())]);
         assert_eq!(renamed_sum(&sum("i + n").0, &names), sum("n + z").0);
         assert!(is_over(&sum("i - 3").0, "i") && !is_over(&sum("2*i").0, "i"));
         assert_eq!(sum("i + n + 1").0.distance_from(&sum("n - 1 + i").0), Some(2));

@@ -1,9 +1,10 @@
 //! Two versions of a program, with their units, statements, uses and renamed arrays matched to each other.
 
 use std::collections::hash_map::DefaultHasher;
-use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affine::shifted;
 use super::layout::Layout;
@@ -33,7 +34,7 @@ pub(super) enum StatementPairs {
     /// No statement was added or removed, so the indices are equal.
     InOrder,
     /// A map from the indices of new statements to the indices of old statements.
-    ByNew(HashMap<usize, usize>),
+    ByNew(FxHashMap<usize, usize>),
 }
 
 impl StatementPairs {
@@ -65,9 +66,9 @@ pub(super) struct Aligned<'s> {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Renamings {
     /// A map from old unit names to new unit names.
-    units: HashMap<String, String>,
+    units: FxHashMap<String, String>,
     /// A map from old array names to new array names.
-    arrays: HashMap<String, String>,
+    arrays: FxHashMap<String, String>,
 }
 
 impl Renamings {
@@ -118,7 +119,7 @@ impl<'s> Aligned<'s> {
     /// were all updated correctly are matched first. This distinguishes statements that differ only in their
     /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
     /// `a(j,1)`.
-    pub(super) fn align(&mut self, layouts: Option<&BTreeMap<String, Layout>>) {
+    pub(super) fn align(&mut self, layouts: Option<&FxHashMap<String, Layout>>) {
         for &(was, now) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[was], &self.new.units[now]);
             // If no statement was added or removed, the order determines the pairs.
@@ -131,7 +132,7 @@ impl<'s> Aligned<'s> {
                 let now = self.names.arrays.get(&*used.array)?;
                 Some((used.name.to_string(), own_name(now).to_owned()))
             });
-            let names: BTreeMap<String, String> = names.collect();
+            let names: FxHashMap<String, String> = names.collect();
             let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
             // If only unlike statements came or went, the order still determines the pairs of the others.
             let is_in_order = shared_texts(old_unit, new_unit) == shared_texts(new_unit, old_unit);
@@ -196,8 +197,8 @@ impl<'s> Aligned<'s> {
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
-    pub(super) fn moved(&self) -> HashSet<&'s str> {
-        let mut moved = HashSet::new();
+    pub(super) fn moved(&self) -> FxHashSet<&'s str> {
+        let mut moved = FxHashSet::default();
         for (unit, was, pairs) in self.matched_units() {
             // Shared statements are equal. After a renaming, however, their uses may not pair by position.
             if self.names.is_empty() && Arc::ptr_eq(&unit.statements, &was.statements) {
@@ -214,8 +215,8 @@ impl<'s> Aligned<'s> {
 
     /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
     /// because the uses of all arrays would need too much memory.
-    pub(super) fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> HashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
-        let mut uses: HashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = HashMap::new();
+    pub(super) fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
+        let mut uses: FxHashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = FxHashMap::default();
         for matched in self.matched_units() {
             self.visit_uses(matched, is_wanted, &mut |before, now| {
                 if is_wanted(&now.used().array) {
@@ -254,7 +255,7 @@ impl<'s> Aligned<'s> {
 
 /// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other`, in order.
 fn shared_texts(unit: &UnitSnapshot, other: &UnitSnapshot) -> Vec<u64> {
-    let texts: HashSet<u64> = other.statements.iter().map(|statement| statement.hash).collect();
+    let texts: FxHashSet<u64> = other.statements.iter().map(|statement| statement.hash).collect();
     let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());
     with_arrays.map(|statement| statement.hash).filter(|hash| texts.contains(hash)).collect()
 }

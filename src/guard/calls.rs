@@ -1,9 +1,8 @@
 //! Checks whether the actual arguments at call sites still have the shapes of their dummy arguments.
 
-use std::collections::HashMap;
-
 use camfort_syntax::UnitKind;
 use camfort_syntax::intrinsics::{self, ResultShape};
+use rustc_hash::FxHashMap;
 
 use super::affine::SymbolicSubscript;
 use super::aligned::Aligned;
@@ -16,8 +15,8 @@ use super::verdict::UseVerdict;
 /// The procedures of the old and new program, by name.
 pub(super) struct ProceduresByName<'a, 's> {
     changes: &'a ChangedArrays<'s>,
-    old: HashMap<&'s str, Vec<&'s UnitSnapshot>>,
-    new: HashMap<&'s str, Vec<&'s UnitSnapshot>>,
+    old: FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
+    new: FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
 }
 
 impl<'a, 's> ProceduresByName<'a, 's> {
@@ -149,8 +148,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 }
 
-fn by_name(snapshot: &Snapshot) -> HashMap<&str, Vec<&UnitSnapshot>> {
-    let mut by_name: HashMap<&str, Vec<&UnitSnapshot>> = HashMap::new();
+fn by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>> {
+    let mut by_name: FxHashMap<&str, Vec<&UnitSnapshot>> = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| !unit.dummies.is_empty()) {
         by_name.entry(plain_name(&unit.name)).or_default().push(unit);
     }
@@ -159,7 +158,7 @@ fn by_name(snapshot: &Snapshot) -> HashMap<&str, Vec<&UnitSnapshot>> {
 
 /// Returns the declaration of a procedure's dummy array at the given argument position.
 fn dummy<'s>(
-    procedures: &HashMap<&'s str, Vec<&'s UnitSnapshot>>,
+    procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,
     procedure: &str,
     position: &str,
@@ -179,7 +178,7 @@ pub(super) fn dummy_name<'s>(unit: &'s UnitSnapshot, position: &str) -> Option<&
 
 /// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
 fn callee<'s>(
-    procedures: &HashMap<&'s str, Vec<&'s UnitSnapshot>>,
+    procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,
     procedure: &str,
 ) -> Option<&'s UnitSnapshot> {

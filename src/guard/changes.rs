@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use rustc_hash::FxHashMap;
+
 use super::affine::SymbolicSubscript;
 use super::aligned::{Aligned, Renamings, UseSite};
 use super::layout::{self, Layout};
@@ -26,10 +28,10 @@ struct DeclarationPair<'s> {
 
 /// The arrays whose declarations or allocations differ between the two program versions.
 pub(super) struct ChangedArrays<'s> {
-    declared: BTreeMap<String, DeclarationPair<'s>>,
-    layouts: BTreeMap<String, Layout>,
+    declared: FxHashMap<String, DeclarationPair<'s>>,
+    layouts: FxHashMap<String, Layout>,
     /// The old and new bounds of each array, keyed by the array's name.
-    pub bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
+    pub bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
     /// The new names of the units and arrays that were renamed.
     pub names: Renamings,
     /// Whether any unit applies LBOUND or UBOUND to an array whose indices shifted. The result may reach any index.
@@ -38,12 +40,12 @@ pub(super) struct ChangedArrays<'s> {
 
 impl<'s> ChangedArrays<'s> {
     pub(super) fn new(aligned: &Aligned<'s>) -> Self {
-        let mut declared: BTreeMap<String, DeclarationPair<'s>> = BTreeMap::new();
+        let mut declared: FxHashMap<String, DeclarationPair<'s>> = FxHashMap::default();
         let old_name = |array: &str| aligned.names.current(array);
         add_declarations(&mut declared, aligned.old, &old_name, |declared| &mut declared.before);
         add_declarations(&mut declared, aligned.new, &str::to_owned, |declared| &mut declared.now);
         let moved = aligned.moved();
-        let mut bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)> = BTreeMap::new();
+        let mut bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)> = FxHashMap::default();
         for (array, declared) in &declared {
             let (Some(before), Some(now)) = (declared.bounds_before(), declared.bounds_now()) else { continue };
             if before != now || moved.contains(array.as_str()) {
@@ -55,7 +57,7 @@ impl<'s> ChangedArrays<'s> {
             let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
             (array.clone(), layout::deduce(before, now, &|layout| votes(layout, uses)))
         };
-        let layouts: BTreeMap<String, Layout> = bounds.iter().map(layout).collect();
+        let layouts: FxHashMap<String, Layout> = bounds.iter().map(layout).collect();
         let statements = aligned.new.units.iter().flat_map(|unit| unit.statements.iter());
         let is_shift_inquired = statements.flat_map(|statement| &statement.uses).any(|used| {
             let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &used.role else { return false };
@@ -66,7 +68,7 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
     /// matched.
-    pub(super) fn changed_layouts(&self) -> BTreeMap<String, Layout> {
+    pub(super) fn changed_layouts(&self) -> FxHashMap<String, Layout> {
         let changed = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_same());
         changed.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
@@ -100,8 +102,8 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Returns a report for each array whose declaration changed.
-    pub(super) fn reported(&self) -> BTreeMap<String, ArrayReport> {
-        let mut arrays = BTreeMap::new();
+    pub(super) fn reported(&self) -> FxHashMap<String, ArrayReport> {
+        let mut arrays = FxHashMap::default();
         for (name, declared) in &self.declared {
             let (before, now) = (declared.before.all.first(), declared.changed_now());
             let (Some(before), Some(now)) = (before, now) else { continue };
@@ -171,7 +173,7 @@ impl<'s> DeclarationPair<'s> {
 
 /// Adds the declarations of one program version, keyed by the current names of the arrays.
 fn add_declarations<'s>(
-    declared: &mut BTreeMap<String, DeclarationPair<'s>>,
+    declared: &mut FxHashMap<String, DeclarationPair<'s>>,
     program: &'s Snapshot,
     name: &dyn Fn(&str) -> String,
     side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,

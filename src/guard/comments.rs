@@ -3,7 +3,6 @@
 //! Entry point: [`FileComments::new`]. The result is plain data, so that the comments of all files that share a region
 //! variable can be examined together.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
@@ -11,6 +10,7 @@ use camfort_math::region::{DecodedIndex, Direction, Interval, Unf};
 use camfort_solve::Solver;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
+use rustc_hash::FxHashSet;
 
 use camfort_stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
 use camfort_stencil::check::{self, CheckInput};
@@ -36,7 +36,7 @@ pub struct SpecificationComment {
     /// The location of the comment.
     pub place: CommentPlace,
     /// The region variables that the specification mentions.
-    pub names: BTreeSet<RegionVariableId>,
+    pub names: FxHashSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
     pub meaning: Option<Unf<Interval>>,
     /// One entry for each array that the specification names, with the array's reads and whether they match.
@@ -53,7 +53,7 @@ pub struct RecordedRegion {
     /// The location of the comment.
     pub place: CommentPlace,
     /// The other region variables that the declaration mentions.
-    pub names: BTreeSet<RegionVariableId>,
+    pub names: FxHashSet<RegionVariableId>,
 }
 
 /// The location of a comment, and whether it can be edited.
@@ -70,7 +70,7 @@ pub struct CommentPlace {
 
 /// The identity of a region variable: its declaring unit, its file unless the unit is a module, and its lower-case
 /// name.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct RegionVariableId {
     /// The program unit that declares the variable.
     pub unit: String,
@@ -201,7 +201,12 @@ fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
 
 /// Resolves the region variables in a region expression. `unit` contains the expression, and `order` is the number of
 /// specification comments before the expression.
-fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionVariableId> {
+fn names(
+    scopes: &RegionScopes<'_>,
+    region: &Region,
+    unit: Option<UnitId>,
+    order: usize,
+) -> FxHashSet<RegionVariableId> {
     let of = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::Here(declared) => id(scopes, declared),
         RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },

@@ -1,7 +1,8 @@
 //! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::aligned::{Aligned, StatementPairs};
 use super::calls::ProceduresByName;
@@ -45,7 +46,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         changes = ChangedArrays::new(&aligned);
     }
     let calls = ProceduresByName::new(&aligned, &changes);
-    let mut arrays: BTreeMap<String, ArrayReport> = changes.reported();
+    let mut arrays: FxHashMap<String, ArrayReport> = changes.reported();
     let mut suspicions = Vec::new();
     for (unit, pairs) in new.units.iter().zip(&aligned.statements) {
         for (declared, why) in calls.stale_interfaces(unit) {
@@ -67,17 +68,19 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     }
     suspicions.into_iter().for_each(|suspicion| suspicion.report(&mut arrays));
     count_gone(&aligned, &changes, &mut arrays);
-    for array in arrays.values_mut() {
+    let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
+    arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
+    for array in &mut arrays {
         let key = |used: &ComparedUse| (used.class, used.place.location());
         array.uses.sort_by_cached_key(key);
     }
-    let paired_old: BTreeSet<usize> = aligned.units.iter().map(|&(old, _)| old).collect();
-    let paired_new: BTreeSet<usize> = aligned.units.iter().map(|&(_, new)| new).collect();
-    let names = |units: &[UnitSnapshot], paired: &BTreeSet<usize>| {
+    let paired_old: FxHashSet<usize> = aligned.units.iter().map(|&(old, _)| old).collect();
+    let paired_new: FxHashSet<usize> = aligned.units.iter().map(|&(_, new)| new).collect();
+    let names = |units: &[UnitSnapshot], paired: &FxHashSet<usize>| {
         units.iter().enumerate().filter(|(at, _)| !paired.contains(at)).map(|(_, unit)| unit.name.clone()).collect()
     };
     ProgramComparison {
-        arrays: arrays.into_values().filter(|array| array.is_reported()).collect(),
+        arrays,
         units: aligned.units.len(),
         gone: names(&old.units, &paired_old),
         added: names(&new.units, &paired_new),
@@ -86,14 +89,14 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     }
 }
 
-fn count_gone(aligned: &Aligned<'_>, changes: &ChangedArrays<'_>, arrays: &mut BTreeMap<String, ArrayReport>) {
-    let new_of: HashMap<usize, usize> = aligned.units.iter().copied().collect();
+fn count_gone(aligned: &Aligned<'_>, changes: &ChangedArrays<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
+    let new_of: FxHashMap<usize, usize> = aligned.units.iter().copied().collect();
     for (old, unit) in aligned.old.units.iter().enumerate() {
         let pairs = new_of.get(&old).and_then(|&new| aligned.statements[new].as_ref());
-        let kept: HashSet<usize> = match pairs {
+        let kept: FxHashSet<usize> = match pairs {
             Some((_, StatementPairs::InOrder)) => continue,
             Some((_, StatementPairs::ByNew(pairs))) => pairs.values().copied().collect(),
-            None => HashSet::new(),
+            None => FxHashSet::default(),
         };
         for (_, statement) in unit.statements.iter().enumerate().filter(|(at, _)| !kept.contains(at)) {
             for used in &statement.uses {

@@ -5,11 +5,12 @@
 //! the unit in the nearest file. A COMMON block whose arrays had several different declarations is split into several
 //! blocks, named after their old declarations: `/data (4,n)/x`.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
 use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name};
 
@@ -39,7 +40,7 @@ pub(super) fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>,
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
 pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
     let owners = [&*old, &*new].map(owners);
-    let in_several: BTreeSet<String> = owners
+    let in_several: FxHashSet<String> = owners
         .iter()
         .flat_map(|owners| owners.iter().filter(|(_, files)| files.len() > 1).map(|(name, _)| name.clone()))
         .collect();
@@ -66,8 +67,8 @@ pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
 }
 
 /// Maps the name of each top-level unit to the files that define such a unit.
-fn owners(snapshot: &Snapshot) -> BTreeMap<String, BTreeSet<String>> {
-    let mut owners: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+fn owners(snapshot: &Snapshot) -> FxHashMap<String, BTreeSet<String>> {
+    let mut owners: FxHashMap<String, BTreeSet<String>> = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && !unit.name.contains("::")) {
         owners.entry(unit.name.clone()).or_default().insert(unit.file.clone());
     }
@@ -92,7 +93,7 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
         snapshot.units.iter().map(|unit| names_in(unit, side, new_name)).collect()
     };
     let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
-    let by_statements: HashMap<*const Vec<StatementSnapshot>, usize> =
+    let by_statements: FxHashMap<*const Vec<StatementSnapshot>, usize> =
         new.units.iter().enumerate().map(|(at, unit)| (Arc::as_ptr(&unit.statements), at)).collect();
     let mut shared: Vec<(usize, usize)> = Vec::new();
     for (at, unit) in old.units.iter_mut().enumerate() {
@@ -116,12 +117,12 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
 }
 
 /// A map from array names to their replacements.
-type ArrayRenamings = HashMap<Arc<str>, Arc<str>>;
+type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
 
 /// Returns the replacement names of the arrays that a unit uses.
 fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) -> ArrayRenamings {
-    let mut met: HashSet<&str> = HashSet::new();
-    let mut names = ArrayRenamings::new();
+    let mut met: FxHashSet<&str> = FxHashSet::default();
+    let mut names = ArrayRenamings::default();
     for used in unit.statements.iter().flat_map(|statement| &statement.uses) {
         if met.insert(&used.array)
             && let Some(name) = new_name(side, unit, &used.array)
@@ -158,15 +159,15 @@ fn rename_arrays_in(
 /// Gives distinct names to COMMON blocks that share a name but were declared differently in the old version. `pairs`
 /// lists the matched units.
 pub(super) fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
-    let old_of: HashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
+    let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
         unit.arrays.iter().find(|declared| declared.array == array).map(|declared| list(Some(&declared.bounds)))
     };
     // Find the old declaration of each array, by its new declaration and for each unit.
-    let mut groups: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    let mut by_now: HashMap<(String, String), String> = HashMap::new();
-    let mut of_new: HashMap<(String, String), String> = HashMap::new();
-    let mut of_old: HashMap<(String, String), String> = HashMap::new();
+    let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
+    let mut by_now: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut of_new: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut of_old: FxHashMap<(String, String), String> = FxHashMap::default();
     for unit in &old.units {
         for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
             let was = list(Some(&declared.bounds));

@@ -5,7 +5,7 @@
 //! by the inferred specification, as `check` would do. Comments on code from an included file or a macro are reported
 //! but not edited.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::edit::{self, LineChange};
@@ -14,6 +14,7 @@ use camfort_project::analysis::Session;
 use camfort_project::workspace::program::Program;
 use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
 use camfort_source::LineColumn;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affected::Words;
 use super::comments::{CommentPlace, FileComments};
@@ -45,7 +46,7 @@ impl Comments<'_> {
         self.add_sharing(&mut files, &outcomes);
         let renewals = self.driver.install(|| renewals(&files, &outcomes));
         let (made, not_made) = self.verified(&files, renewals);
-        let renewed: HashSet<(usize, usize)> = made.iter().flat_map(|renewal| &renewal.comments).copied().collect();
+        let renewed: FxHashSet<(usize, usize)> = made.iter().flat_map(|renewal| &renewal.comments).copied().collect();
         let mut found: Vec<Finding> = made.iter().flat_map(of_renewal).collect();
         found.extend(not_made.iter().flat_map(vanishing));
         let of_file = |&(number, file): &(usize, &FileComments)| {
@@ -72,10 +73,10 @@ impl Comments<'_> {
     /// Returns the files that contain an array use listed in the comparison.
     fn listed(&self, now: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-        let paths: HashSet<&PathBuf> = uses.map(|used| &*used.statement.path).collect();
+        let paths: FxHashSet<&PathBuf> = uses.map(|used| &*used.statement.path).collect();
         let is_listed =
             |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.place.path));
-        let names: HashSet<&str> = now.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
+        let names: FxHashSet<&str> = now.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
         let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));
         files.map(|file| file.path.clone()).collect()
     }
@@ -110,14 +111,14 @@ impl Comments<'_> {
         let project = self.driver.project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
         let words = |path: &PathBuf| options.files.read(path).map(|bytes| Words::new(&bytes)).unwrap_or_default();
-        let there: HashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
+        let there: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !there.contains(path)).collect();
         let words = self.driver.map(&left, words);
         let mut left: Vec<(PathBuf, Words)> = left.into_iter().zip(words).collect();
         loop {
             let comments = files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.names);
             let regions = files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.names);
-            let names: BTreeSet<&str> =
+            let names: FxHashSet<&str> =
                 comments.chain(regions).filter(|id| id.file.is_none()).map(|id| id.name.as_str()).collect();
             let (naming, others): (Vec<_>, Vec<_>) =
                 left.into_iter().partition(|(_, words)| names.iter().any(|name| words.hold(name)));
@@ -139,14 +140,14 @@ impl Comments<'_> {
         if possible.is_empty() {
             return (possible, not_made);
         }
-        let mut changes: BTreeMap<&Path, Vec<LineChange>> = BTreeMap::new();
+        let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
         for text in possible.iter().flat_map(|renewal| &renewal.texts) {
             if let Some(lines) = &text.place.lines {
                 changes.entry(&lines.path).or_default().push(lines.instead(std::slice::from_ref(&text.text)));
             }
         }
         let Program { options, .. } = self.program;
-        let changed: HashMap<PathBuf, Vec<u8>> = changes
+        let changed: FxHashMap<PathBuf, Vec<u8>> = changes
             .into_iter()
             .filter_map(|(path, changes)| {
                 Some((
@@ -160,10 +161,10 @@ impl Comments<'_> {
         let paths = self.program.paths();
         let project = self.driver.project(&paths, &paths, options, OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
-        let concerned: BTreeSet<usize> =
+        let concerned: FxHashSet<usize> =
             possible.iter().flat_map(|renewal| &renewal.comments).map(|(file, _)| *file).collect();
         let paths: Vec<PathBuf> = concerned.iter().map(|&file| files[file].path.clone()).collect();
-        let after: HashMap<PathBuf, FileComments> =
+        let after: FxHashMap<PathBuf, FileComments> =
             self.described(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
         let holds = |(file, comment): &(usize, usize)| {
             let after =
@@ -229,7 +230,7 @@ fn expanded(
     outcomes: &UseOutcomes<'_>,
     is_renewed: &dyn Fn(usize) -> bool,
 ) -> Vec<Finding> {
-    let mut old: HashSet<(&Path, LineColumn, &str)> = HashSet::new();
+    let mut old: FxHashSet<(&Path, LineColumn, &str)> = FxHashSet::default();
     for (number, comment) in file.comments.iter().enumerate() {
         for claim in comment.claims.iter().filter(|claim| outcomes.is_old(comment, claim)) {
             if let Some(read) = claim.read.as_ref().filter(|_| !is_renewed(number)) {

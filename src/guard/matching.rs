@@ -5,7 +5,7 @@
 //! leaves unchanged. Statements between two aligned statements are matched by a short description such as `call step`,
 //! and moved statements by their text.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
+use std::collections::VecDeque;
 use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
@@ -13,6 +13,7 @@ use std::sync::Arc;
 use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
 use super::affine::renamed;
@@ -58,7 +59,7 @@ impl UnitMatching<'_> {
     /// same number of units with that key.
     fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
-            let mut by_key: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+            let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
             for (at, unit) in units.iter().enumerate().filter(|(at, _)| free[*at]) {
                 by_key.entry(key(unit)).or_default().push(at);
             }
@@ -75,7 +76,7 @@ impl UnitMatching<'_> {
     /// Pairs the program units that were renamed, which are recognised by sharing most of their statements. The most
     /// similar units are paired first.
     fn by_contents(&mut self) {
-        let mut with: HashMap<u64, Vec<usize>> = HashMap::new();
+        let mut with: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
         for (at, unit) in self.new.iter().enumerate().filter(|(at, _)| self.new_free[*at]) {
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
                 let units = with.entry(statement.hash).or_default();
@@ -85,7 +86,7 @@ impl UnitMatching<'_> {
             }
         }
         // A unit whose old name still exists was not renamed.
-        let names = |units: &[UnitSnapshot]| -> BTreeSet<String> {
+        let names = |units: &[UnitSnapshot]| -> FxHashSet<String> {
             units.iter().map(|unit| plain_name(&unit.name).to_owned()).collect()
         };
         let (old_names, new_names) = (names(self.old), names(self.new));
@@ -95,7 +96,7 @@ impl UnitMatching<'_> {
         };
         let mut candidates = Vec::new();
         for (old, unit) in self.old.iter().enumerate().filter(|(at, _)| self.old_free[*at]) {
-            let mut shared: BTreeMap<usize, usize> = BTreeMap::new();
+            let mut shared: FxHashMap<usize, usize> = FxHashMap::default();
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
                 // A statement that occurs in many units does not help to distinguish them.
                 let units = with.get(&statement.hash).filter(|units| units.len() < 64);
@@ -122,7 +123,7 @@ impl UnitMatching<'_> {
 /// Returns whether at least half of the array names in each of two units also occur in the other unit. This test is
 /// needed because a short unit shares its statements with many unrelated units.
 fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
-    let names = |unit: &UnitSnapshot| -> BTreeSet<String> {
+    let names = |unit: &UnitSnapshot| -> FxHashSet<String> {
         unit.arrays.iter().map(|declared| own_name(&declared.array).to_owned()).collect()
     };
     let (old, new) = (names(old), names(new));
@@ -137,7 +138,7 @@ struct StatementMatching<'s> {
     /// correctly.
     tokens: (&'s [u64], &'s [u64]),
     /// The new name of each array that was renamed.
-    names: &'s BTreeMap<String, String>,
+    names: &'s FxHashMap<String, String>,
     pairs: Vec<(usize, usize)>,
     old_left: Vec<usize>,
     new_left: Vec<usize>,
@@ -159,7 +160,7 @@ enum AlignmentLevel {
 pub(super) fn statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
-    names: &BTreeMap<String, String>,
+    names: &FxHashMap<String, String>,
 ) -> Vec<(usize, usize)> {
     let tokens = (old_tokens, new_tokens);
     let (pairs, old_left, new_left) = (Vec::new(), Vec::new(), Vec::new());
@@ -179,9 +180,9 @@ impl<'s> StatementMatching<'s> {
     /// Pairs the statements in two unmatched ranges by their keys at `level`, and then pairs the rest at the less
     /// strict levels.
     fn align(&mut self, level: AlignmentLevel, olds: Range<usize>, news: Range<usize>) {
-        let no_names = BTreeMap::new();
+        let no_names = FxHashMap::default();
         let keys =
-            |all: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &BTreeMap<String, String>| {
+            |all: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &FxHashMap<String, String>| {
                 let key = |at: usize| match level {
                     AlignmentLevel::Token => tokens[at],
                     AlignmentLevel::Text => all[at].hash,
@@ -219,19 +220,19 @@ impl<'s> StatementMatching<'s> {
     }
 
     /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
-    fn pair_left<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &BTreeMap<String, String>) -> K) {
-        let mut by_key: HashMap<K, VecDeque<usize>> = HashMap::new();
+    fn pair_left<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
+        let mut by_key: FxHashMap<K, VecDeque<usize>> = FxHashMap::default();
         for &at in &self.old_left {
             by_key.entry(key(&self.old[at], self.names)).or_default().push_back(at);
         }
-        let (no_names, before) = (BTreeMap::new(), self.pairs.len());
+        let (no_names, before) = (FxHashMap::default(), self.pairs.len());
         for new in std::mem::take(&mut self.new_left) {
             match by_key.get_mut(&key(&self.new[new], &no_names)).and_then(VecDeque::pop_front) {
                 Some(old) => self.pairs.push((old, new)),
                 None => self.new_left.push(new),
             }
         }
-        let paired: HashSet<usize> = self.pairs[before..].iter().map(|&(old, _)| old).collect();
+        let paired: FxHashSet<usize> = self.pairs[before..].iter().map(|&(old, _)| old).collect();
         self.old_left.retain(|at| !paired.contains(at));
     }
 }

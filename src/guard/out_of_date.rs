@@ -3,12 +3,12 @@
 //! A specification's claim about an array is *out of date* if it is wrong now, all uses of the array were updated
 //! correctly, and the claim would be right without the change. A claim that was already wrong is not reported.
 
-use std::collections::HashMap;
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
 use camfort_math::region::{Budget, Component, IntegerSet, Interval, Scheme, Unf};
 use camfort_source::LineColumn;
+use rustc_hash::FxHashMap;
 
 use super::comments::{CommentClaim, ReadArray, SpecificationComment};
 use super::compare::ProgramComparison;
@@ -26,9 +26,9 @@ fn position(location: &Location) -> SourcePosition {
 
 /// The results of a comparison, indexed by the statements and references of the new program.
 pub struct UseOutcomes<'c> {
-    statements: HashMap<SourcePosition, StatementOutcome>,
+    statements: FxHashMap<SourcePosition, StatementOutcome>,
     /// The change of dimensions for the array in each reference, keyed by the reference's position.
-    references: HashMap<SourcePosition, &'c Layout>,
+    references: FxHashMap<SourcePosition, &'c Layout>,
 }
 
 /// The result of comparing the array uses of one statement with their old versions.
@@ -59,7 +59,7 @@ pub enum ReadChange {
 impl<'c> UseOutcomes<'c> {
     /// Indexes the array uses of a comparison by their source positions.
     pub fn new(comparison: &'c ProgramComparison) -> Self {
-        let mut outcomes = UseOutcomes { statements: HashMap::new(), references: HashMap::new() };
+        let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
         for array in &comparison.arrays {
             let shift = array.layout.shift.iter().any(|&shift| shift != 0);
             for used in &array.uses {

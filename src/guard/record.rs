@@ -2,7 +2,6 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
-use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -11,6 +10,7 @@ use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, 
 use camfort_source::Span;
 use camfort_syntax::*;
 use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, sum_of};
@@ -74,8 +74,8 @@ fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
 }
 
 /// Maps each COMMON variable, identified by its unit and name, to the name of its block.
-fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
-    let mut blocks = HashMap::new();
+fn common_blocks(tree: &Tree) -> FxHashMap<(UnitId, Name), String> {
+    let mut blocks = FxHashMap::default();
     for (id, statement) in tree.statements.iter_enumerated() {
         let (StatementKind::Common(groups), Some(unit)) = (&statement.kind, tree.unit_of[id]) else { continue };
         for group in groups {
@@ -92,7 +92,7 @@ fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
 pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
-    blocks: HashMap<(UnitId, Name), String>,
+    blocks: FxHashMap<(UnitId, Name), String>,
     paths: Vec<(u32, Arc<PathBuf>)>,
     /// The interned strings of all array uses in the file.
     pub texts: Pool<str>,

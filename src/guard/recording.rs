@@ -1,6 +1,5 @@
 //! The per-file analysis of `guard`. Also records the files that a change affects, in both program versions.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -11,6 +10,7 @@ use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
 use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affected::{Concern, Words, concerns, keep_concerned};
 use super::branches::{add_configuration, builds};
@@ -214,8 +214,8 @@ impl ProgramRecorder<'_> {
 
     /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
     /// occur in the changed files.
-    fn concerns(&mut self, before: &Program, now: &Program) -> (BTreeMap<String, Concern>, Words) {
-        let old_by_name: HashMap<&String, usize> =
+    fn concerns(&mut self, before: &Program, now: &Program) -> (FxHashMap<String, Concern>, Words) {
+        let old_by_name: FxHashMap<&String, usize> =
             before.files.iter().enumerate().map(|(at, file)| (&file.name, at)).collect();
         // An unreadable file counts as changed, and is reported when it is recorded.
         let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
@@ -238,7 +238,7 @@ impl ProgramRecorder<'_> {
                 false => changed_words.push(words),
             }
         }
-        let unchanged_names: HashSet<&str> = unchanged.iter().map(|file| file.name.as_str()).collect();
+        let unchanged_names: FxHashSet<&str> = unchanged.iter().map(|file| file.name.as_str()).collect();
         let changed_before: Vec<&SourceFile> =
             before.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
         changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(before, file))));
@@ -261,13 +261,13 @@ fn key(unit: &UnitSnapshot) -> UnitKey<'_> {
     (&unit.name, unit.kind, &unit.file)
 }
 
-fn by_key(snapshot: &Snapshot) -> HashMap<UnitKey<'_>, &UnitSnapshot> {
+fn by_key(snapshot: &Snapshot) -> FxHashMap<UnitKey<'_>, &UnitSnapshot> {
     snapshot.units.iter().map(|unit| (key(unit), unit)).collect()
 }
 
 /// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
 /// of the memory.
-fn share_statements(unit: &mut UnitSnapshot, now: &HashMap<UnitKey<'_>, &UnitSnapshot>) {
+fn share_statements(unit: &mut UnitSnapshot, now: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
     if let Some(now) = now.get(&key(unit))
         && now.statements == unit.statements
     {

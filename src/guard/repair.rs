@@ -3,7 +3,6 @@
 //! A replacement moves or shifts the subscripts of one reference. It therefore names the same variables as before, and
 //! selects the same values. It is withheld where the order of these values, or their place in memory, may matter.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use camfort_diagnostics::{Finding, Location, Suggestion, edit};
@@ -12,6 +11,7 @@ use camfort_semantics::flow::assignment_of;
 use camfort_source::Span;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, StatementId, StatementKind};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::branches::builds;
 use super::collect::end_of;
@@ -32,7 +32,7 @@ pub struct NewSubscript {
 pub type UseRepair = Result<Vec<NewSubscript>, &'static str>;
 
 /// The replacement for each stale use, or the obstacle to it.
-type Replacements = BTreeMap<Location, Result<Suggestion, &'static str>>;
+type Replacements = FxHashMap<Location, Result<Suggestion, &'static str>>;
 
 /// Adds a replacement, or a remark that names the obstacle, to each finding whose use has known new subscripts.
 pub(super) fn suggest<'f>(
@@ -43,9 +43,9 @@ pub(super) fn suggest<'f>(
     findings: impl Iterator<Item = &'f mut Finding>,
 ) {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-    let repairs: BTreeMap<_, _> =
+    let repairs: FxHashMap<_, _> =
         uses.filter_map(|used| used.repair.as_ref().map(|repair| (used.place.location(), repair))).collect();
-    let stale: BTreeSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
+    let stale: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
     let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale.contains(path)).collect();
     let of_file =
         |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
@@ -60,8 +60,8 @@ pub(super) fn suggest<'f>(
     }
 }
 
-fn replacements(file: &FileView<'_>, repairs: &BTreeMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
-    let mut found = Replacements::new();
+fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
+    let mut found = Replacements::default();
     for view in builds(file) {
         let tree = view.tree();
         for (id, statement) in tree.statements.iter_enumerated().filter(|(_, one)| view.texts().in_root(one.span)) {

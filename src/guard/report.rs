@@ -1,6 +1,6 @@
 //! The result of a comparison for one array and each of its uses.
 
-use std::collections::BTreeMap;
+use rustc_hash::FxHashMap;
 
 use super::layout::Layout;
 use super::repair::UseRepair;
@@ -119,7 +119,7 @@ impl ArrayReport {
     }
 
     /// Returns the report for the array of a use. If there is no report yet, creates one that records no change.
-    pub(super) fn of_use<'a>(arrays: &'a mut BTreeMap<String, ArrayReport>, used: &ArrayUse) -> &'a mut ArrayReport {
+    pub(super) fn of_use<'a>(arrays: &'a mut FxHashMap<String, ArrayReport>, used: &ArrayUse) -> &'a mut ArrayReport {
         arrays.entry(used.array.to_string()).or_insert_with(|| ArrayReport::unknown(&used.array))
     }
 

@@ -1,9 +1,10 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the way in which the uses are combined, and finally the stencil specifications of the whole statement.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use camfort_syntax::intrinsics::{self, ResultShape};
+use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, TextualSum, is_over};
@@ -77,7 +78,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Classifies every array use in the statement. A use of an unchanged array is reported only if the use differs
     /// from its old version. Returns the arrays whose specification changed unexpectedly.
-    pub(super) fn into_arrays(self, arrays: &mut BTreeMap<String, ArrayReport>) -> Vec<Suspicion> {
+    pub(super) fn into_arrays(self, arrays: &mut FxHashMap<String, ArrayReport>) -> Vec<Suspicion> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
         for (used, outcome) in self.statement().uses.iter().zip(verdicts) {
@@ -148,7 +149,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let old = &old_unit.statements[old_at];
         let (old_loops, new_loops) = (self.loops.0.around(old_at), self.loops.1.around(self.at));
         let loops = LoopChange::between(&old_loops, &new_loops);
-        let pairs: HashMap<usize, usize> = matching::uses(old, statement, &|array| self.changes.names.current(array))
+        let pairs: FxHashMap<usize, usize> = matching::uses(old, statement, &|array| self.changes.names.current(array))
             .into_iter()
             .map(|(old, new)| (new, old))
             .collect();
@@ -254,7 +255,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Checks that the operands of an array expression still conform in each dimension. For example, `a = b` no longer
     /// conforms if the dimensions of `a` were swapped but those of `b` were not.
-    fn conformity(&self, old: &'s StatementSnapshot, pairs: &HashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
+    fn conformity(&self, old: &'s StatementSnapshot, pairs: &FxHashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
         let uses = &self.statement().uses;
         let is_elementwise = |used: &ArrayUse| match used.role {
             UseKind::Read | UseKind::Write => true,
@@ -459,7 +460,7 @@ pub(super) struct Suspicion {
 
 impl Suspicion {
     /// Reports the array, unless the same unit already has a suspicious use of the array that may be the cause.
-    pub(super) fn report(self, arrays: &mut BTreeMap<String, ArrayReport>) {
+    pub(super) fn report(self, arrays: &mut FxHashMap<String, ArrayReport>) {
         let array = ArrayReport::of_use(arrays, &self.used);
         let is_suspicious = |used: &ComparedUse| used.class < UseClass::NotCompared && used.unit == self.unit;
         if array.uses.iter().any(is_suspicious) {

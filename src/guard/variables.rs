@@ -5,10 +5,11 @@
 //! region variables that it names and to the other comments on its arrays. If all uses in a component follow the same
 //! change, all its regions are renumbered. The caller must verify that the specifications hold in the edited text.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use camfort_math::region::{Direction, Interval};
 use camfort_source::LineColumn;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::comments::{
     CommentPlace, FileComments, FollowedDimension, ReadArray, RecordedRegion, RegionVariableId, SpecificationComment,
@@ -42,7 +43,7 @@ pub struct Renewal {
 /// Returns an update for each connected group of comments whose region variables may have to change.
 pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renewal> {
     let network = Network::new(files);
-    let mut seen: BTreeSet<usize> = BTreeSet::new();
+    let mut seen: FxHashSet<usize> = FxHashSet::default();
     let mut found = Vec::new();
     for (number, comment) in network.comments.iter().enumerate() {
         let is_old = comment.2.claims.iter().any(|claim| outcomes.is_old(comment.2, claim));
@@ -56,14 +57,15 @@ pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renew
 }
 
 /// The graph of references between comments and region variables.
+#[derive(Default)]
 struct Network<'f> {
     /// Each comment, with the index of its file and its index in that file.
     comments: Vec<(usize, usize, &'f SpecificationComment)>,
-    regions: BTreeMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
+    regions: FxHashMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
     /// For each region variable, the comments and the other region variables that mention it.
-    naming: BTreeMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
+    naming: FxHashMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
     /// For each array of each computation, the comments that describe it.
-    on: BTreeMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
+    on: FxHashMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
 }
 
 /// A group of comments and region variables that refer to each other, directly or indirectly.
@@ -75,8 +77,7 @@ struct Connected<'f> {
 
 impl<'f> Network<'f> {
     fn new(files: &'f [FileComments]) -> Self {
-        let mut network =
-            Network { comments: Vec::new(), regions: BTreeMap::new(), naming: BTreeMap::new(), on: BTreeMap::new() };
+        let mut network = Network::default();
         for (file_number, file) in files.iter().enumerate() {
             for region in &file.regions {
                 network.regions.entry(&region.id).or_default().push(region);

@@ -1,8 +1,7 @@
 //! Decides whether one use of an array was updated correctly for the array's new dimensions.
 
-use std::collections::BTreeMap;
-
 use camfort_diagnostics::counts::counted;
+use rustc_hash::FxHashMap;
 
 use super::affine::{SymbolicSubscript, TextualSum, is_over, names_in, renamed_sum, shifted};
 use super::layout::Layout;
@@ -40,9 +39,9 @@ impl UseVerdict {
 #[derive(Clone, Debug, Default)]
 pub(super) struct LoopChange {
     /// The new name of each loop variable that was renamed.
-    pub names: BTreeMap<String, String>,
+    pub names: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
-    pub shift: BTreeMap<String, i64>,
+    pub shift: FxHashMap<String, i64>,
 }
 
 impl LoopChange {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Rule};
+use rustc_hash::FxHashSet;
 
 use super::model::{ElementRead, Footprint, FootprintKind, at_origins, ends, inquiry};
 use super::pairing::{TargetFootprints, adjacent_union};
@@ -130,11 +131,11 @@ fn of_range(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
 /// Returns the reads of `one` that `other` lacks. A read may have moved to one of the `unpaired` assignments, as when a
 /// sum is split into two statements.
 fn unmatched_reads(one: &Footprint, other: &Footprint, unpaired: &[Footprint]) -> BTreeMap<ElementRead, Provenance> {
-    let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region).collect::<BTreeSet<_>>();
+    let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region).collect::<FxHashSet<_>>();
     let has_same_regions = regions(one) == regions(other);
     let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region: 0, ..read } };
     let parts = unpaired.iter().filter(|part| part.region == other.region && part.range == other.range);
-    let matched: BTreeSet<_> =
+    let matched: FxHashSet<_> =
         parts.chain([other]).flat_map(|part| part.reads_beside(one).into_keys()).map(key).collect();
     one.reads_beside(other).into_iter().filter(|(read, _)| !matched.contains(&key(read.clone()))).collect()
 }
@@ -160,9 +161,10 @@ fn of_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Op
     if lost.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
         return None;
     }
-    let [was, now] = [&lost, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<BTreeSet<_>>());
+    let [was, now] =
+        [&lost, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
     let (dropped, added) = (&was - &now, &now - &was);
-    let names = |names: &BTreeSet<&str>| listed(names.iter().map(ToString::to_string));
+    let names = |names: &FxHashSet<&str>| listed(names.iter().map(ToString::to_string));
     let has_same_indices = lost.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced = has_same_indices || !dropped.is_subset(&shared) || !added.is_subset(&shared);
     let message = if is_replaced && !dropped.is_empty() && !added.is_empty() {

@@ -1,6 +1,8 @@
 //! Footprints as plain data, and the substitution of their indices.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::affine::{SumText, SymbolicSubscript, TextualSum, replace_names};
 use crate::snapshot::{Provenance, list};
@@ -9,14 +11,14 @@ use crate::snapshot::{Provenance, list};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct UnitFootprints {
     /// A hash of the unit's statements in each configuration of the preprocessor.
-    pub(super) texts: BTreeSet<u128>,
+    pub(super) texts: FxHashSet<u128>,
     pub(super) all: Vec<Footprint>,
     /// The values of the named constants in the footprints.
-    pub(super) constants: BTreeMap<String, i64>,
+    pub(super) constants: FxHashMap<String, i64>,
     /// The bounds of the arrays that the unit mentions, as far as they are known.
     pub(super) bounds: BTreeMap<String, Vec<SymbolicSubscript>>,
     /// The local arrays that only assignments define.
-    pub(super) temporaries: BTreeSet<String>,
+    pub(super) temporaries: FxHashSet<String>,
 }
 
 /// The kind of statement that a footprint describes.
@@ -48,7 +50,7 @@ pub(super) struct Footprint {
 }
 
 /// An element or section that flows into an assignment.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) struct ElementRead {
     pub name: String,
     pub indices: Vec<SymbolicSubscript>,
@@ -86,7 +88,7 @@ impl Footprint {
     }
 
     /// Returns the names of the arrays that are read.
-    pub(super) fn arrays(&self) -> BTreeSet<&str> {
+    pub(super) fn arrays(&self) -> FxHashSet<&str> {
         self.reads.keys().map(|read| read.name.as_str()).collect()
     }
 }

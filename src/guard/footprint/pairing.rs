@@ -1,9 +1,11 @@
 //! Pairs the old and new footprints of one target. Text and order are poor guides, because a refactoring changes both.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
+use std::hash::Hash;
 
 use camfort_source::limits;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::model::{Footprint, FootprintKind, continued};
 use crate::affine::SymbolicSubscript;
@@ -54,7 +56,7 @@ impl TargetFootprints {
     /// move between two regions that both versions have. Returns the pairs whose conditions differ.
     fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
         self.take_equal(&Some);
-        let regions = |all: &[Footprint]| all.iter().map(|one| one.region).collect::<BTreeSet<_>>();
+        let regions = |all: &[Footprint]| all.iter().map(|one| one.region).collect::<FxHashSet<_>>();
         let shared = &regions(&self.old) & &regions(&self.new);
         self.take_equal(&|region| (shared.len() > 1 && shared.contains(&region)).then_some(region))
     }
@@ -63,7 +65,7 @@ impl TargetFootprints {
         let key = |one: &Footprint| {
             (region(one.region), one.range.clone(), Vec::from_iter(one.reads_beside(one).into_keys()))
         };
-        let mut unmatched: BTreeMap<_, VecDeque<_>> = BTreeMap::new();
+        let mut unmatched: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
         for (at, old) in self.old.drain(..).enumerate() {
             unmatched.entry(key(&old)).or_default().push_back((at, old));
         }
@@ -74,7 +76,9 @@ impl TargetFootprints {
                 None => self.new.push(new),
             }
         }
-        self.old.extend(unmatched.into_values().flatten().collect::<BTreeMap<_, _>>().into_values());
+        let mut remaining: Vec<_> = unmatched.into_values().flatten().collect();
+        remaining.sort_unstable_by_key(|&(position, _)| position);
+        self.old.extend(remaining.into_iter().map(|(_, footprint)| footprint));
         pairs
     }
 }
@@ -94,7 +98,7 @@ fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     (is_related && old.range.len() == new.range.len()).then_some(reads + arrays + range + 2 * region)
 }
 
-fn percent_shared<T: Ord>(one: &BTreeSet<T>, other: &BTreeSet<T>) -> usize {
+fn percent_shared<T: Hash + Eq>(one: &FxHashSet<T>, other: &FxHashSet<T>) -> usize {
     (200 * one.intersection(other).count()).checked_div(one.len() + other.len()).unwrap_or(100)
 }
 

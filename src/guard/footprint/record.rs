@@ -9,6 +9,7 @@ use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementKind, UnitKind};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::assignment::{Designator, EvaluatedAssignment};
 use super::model::{ElementRead, Footprint, FootprintKind, UnitFootprints, origin, plus, substituted_subscript, swept};
@@ -29,11 +30,11 @@ type FileArray = (Option<SymbolId>, String);
 
 /// Adds the footprints of a file to its units. A statement is taken from the first configuration that compiles it.
 pub(crate) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
-    let mut by_name: BTreeMap<String, UnitFootprints> = BTreeMap::new();
+    let mut by_name: FxHashMap<String, UnitFootprints> = FxHashMap::default();
     for view in builds(view) {
         for (name, found) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
             let unit = by_name.entry(name).or_default();
-            let known: BTreeSet<_> = unit.all.iter().map(|footprint| footprint.place.location()).collect();
+            let known: FxHashSet<_> = unit.all.iter().map(|footprint| footprint.place.location()).collect();
             unit.all.extend(found.all.into_iter().filter(|footprint| !known.contains(&footprint.place.location())));
             unit.texts.extend(found.texts);
             unit.temporaries.extend(found.temporaries);
@@ -51,21 +52,21 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     let subscripts = uses.flat_map(|used| used.subscripts.as_deref().unwrap_or_default());
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
-    let texts: BTreeSet<String> = declared.chain(loops).chain(sections).map(ToString::to_string).collect();
-    let names: BTreeSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
+    let texts: FxHashSet<String> = declared.chain(loops).chain(sections).map(ToString::to_string).collect();
+    let names: FxHashSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
     let is_array = |dummy: &str| unit.arrays.iter().any(|array| own_name(&array.array) == dummy);
     unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
 }
 
 fn of_configuration(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
-    let (mut shapes, mut units) = (BTreeMap::new(), Vec::new());
+    let (mut shapes, mut units) = (FxHashMap::default(), Vec::new());
     for (unit, statements) in own_statements(file.tree).into_iter_enumerated() {
         if statements.is_empty() || file.tree.units[unit].kind == UnitKind::InterfaceBody {
             continue;
         }
         let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked(id, Vec::new())).collect();
         let values = UnitValues::new(file, unit, statements);
-        let found = UnitFootprints { texts: BTreeSet::from([fnv1a(&text)]), ..UnitFootprints::default() };
+        let found = UnitFootprints { texts: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
         let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), found };
         values.flow.statements.indices().for_each(|position| recorder.statement(position));
         recorder.assignments();
@@ -73,7 +74,7 @@ fn of_configuration(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
     }
     for (_, arrays, found) in &mut units {
         for array in arrays.iter() {
-            let only = shapes.get(array).filter(|all| all.len() == 1).and_then(BTreeSet::first);
+            let only = shapes.get(array).filter(|all| all.len() == 1).and_then(|all| all.iter().next());
             found.bounds.extend(only.map(|bounds| (array.1.clone(), bounds.clone())));
         }
     }
@@ -83,7 +84,7 @@ fn of_configuration(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
 struct UnitRecorder<'v, 't> {
     values: &'v UnitValues<'t>,
     /// The bounds with which the file declares or allocates each array.
-    shapes: &'v mut BTreeMap<FileArray, BTreeSet<Vec<SymbolicSubscript>>>,
+    shapes: &'v mut FxHashMap<FileArray, FxHashSet<Vec<SymbolicSubscript>>>,
     /// The arrays that the unit mentions.
     arrays: BTreeSet<FileArray>,
     found: UnitFootprints,
@@ -159,7 +160,7 @@ impl UnitRecorder<'_, '_> {
         let all: BTreeMap<_, _> =
             positions.filter_map(|at| Some((at, EvaluatedAssignment::new(self.values, at)?))).collect();
         let (scalars, arrays): (Vec<_>, Vec<_>) = all.iter().partition(|(_, one)| one.target.subscripts.is_empty());
-        let (mut followed, mut found) = (BTreeSet::new(), BTreeMap::new());
+        let (mut followed, mut found) = (FxHashSet::default(), BTreeMap::new());
         for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
             if !followed.contains(&root) {
                 let reads = self.reads_through_scalars(&all, root, &mut followed);
@@ -176,7 +177,7 @@ impl UnitRecorder<'_, '_> {
         &self,
         all: &BTreeMap<FlowPosition, EvaluatedAssignment>,
         root: FlowPosition,
-        followed: &mut BTreeSet<FlowPosition>,
+        followed: &mut FxHashSet<FlowPosition>,
     ) -> Vec<(ElementRead, Provenance)> {
         let loops = &self.values.flow.loops;
         let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.advance(-1));
@@ -187,7 +188,7 @@ impl UnitRecorder<'_, '_> {
                 .filter(|(own, _)| own == atom)
                 .map(|(own, by)| shifted(&TextualSum::atom(own.clone()), *by))
         };
-        let (mut reads, mut seen, mut pending) = (Vec::new(), BTreeSet::new(), VecDeque::from([(root, false)]));
+        let (mut reads, mut seen, mut pending) = (Vec::new(), FxHashSet::default(), VecDeque::from([(root, false)]));
         while let Some((position, is_carried)) = pending.pop_front()
             && !limits::exceeds!(seen.len(), MAX_SOURCES)
         {
@@ -255,8 +256,8 @@ impl UnitRecorder<'_, '_> {
 
 /// Solves `origin = index` for the atom that varies fastest in each index, which is a counter or an element of an index
 /// list. Returns the dimension and the solution for each such atom.
-fn solved_for_origins(indices: &[SymbolicSubscript]) -> BTreeMap<String, (usize, TextualSum)> {
-    let mut solved = BTreeMap::new();
+fn solved_for_origins(indices: &[SymbolicSubscript]) -> FxHashMap<String, (usize, TextualSum)> {
+    let mut solved = FxHashMap::default();
     for (dimension, index) in indices.iter().enumerate() {
         let SymbolicSubscript::Index(index) = index else { continue };
         let varying = index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));

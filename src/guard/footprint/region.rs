@@ -1,11 +1,10 @@
 //! The conditions around a statement. A test of a loop counter, such as `if (k > 1)`, narrows the counter's range.
 
-use std::collections::BTreeMap;
-
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
+use rustc_hash::FxHashMap;
 
 use super::model::{continued, ends, plus, triplet};
 use super::values::{UnitValues, as_counter};
@@ -20,7 +19,7 @@ const PASSES: usize = 4;
 #[derive(Default)]
 pub(super) struct GuardedRegion {
     /// The ranges of the counters that the conditions restrict.
-    narrowed: BTreeMap<usize, SymbolicSubscript>,
+    narrowed: FxHashMap<usize, SymbolicSubscript>,
     /// A hash of all conditions.
     pub all: u64,
     /// A hash of the conditions that restrict no range, or 0 if there are none.

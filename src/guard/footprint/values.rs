@@ -1,7 +1,7 @@
 //! Evaluates the indices of a unit as sums over text, with index scalars replaced by their values.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, SsaValue, UnitFlow, Use, assignment_of, canonical, scalar_of, unit_flow,
@@ -53,7 +53,7 @@ pub(super) struct UnitValues<'t> {
     /// The counters in source order.
     pub counters: Vec<Counter>,
     /// The named constants in the expressions that were evaluated.
-    pub constants: RefCell<BTreeMap<String, i64>>,
+    pub constants: RefCell<FxHashMap<String, i64>>,
     /// The value that each assignment to an index scalar stores.
     assigned: FxHashMap<FlowPosition, TextualSum>,
 }

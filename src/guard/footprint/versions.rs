@@ -1,8 +1,9 @@
 //! Brings the footprints of both versions of a unit into the same terms, and compares them target by target.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use camfort_diagnostics::edit::differences;
+use rustc_hash::{FxHashMap, FxHashSet};
 use similar::Algorithm;
 
 use super::difference::{self, FootprintChange};
@@ -42,8 +43,9 @@ pub(crate) fn compare(
                 names.entry(name.to_owned()).or_insert_with(|| own_name(&current).to_owned());
             }
         }
-        let assumed: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
+        let mut assumed: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
         if !assumed.is_empty() {
+            assumed.sort_unstable();
             result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumed.join(", ")));
         }
         let reshaped =
@@ -60,7 +62,7 @@ fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// Maps each dummy argument that disappeared to the new dummy argument in its position.
-fn renamed_dummies(units: [&UnitSnapshot; 2]) -> BTreeMap<String, String> {
+fn renamed_dummies(units: [&UnitSnapshot; 2]) -> FxHashMap<String, String> {
     let [old, new] = units.map(|unit| &unit.dummies);
     let runs =
         differences(Algorithm::Myers, old, new).into_iter().map(|run| (&old[run.old_range()], &new[run.new_range()]));
@@ -71,7 +73,7 @@ fn renamed_dummies(units: [&UnitSnapshot; 2]) -> BTreeMap<String, String> {
         .collect()
 }
 
-fn with_names(unit: &UnitFootprints, names: &BTreeMap<String, String>) -> UnitFootprints {
+fn with_names(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
     let value = |name: &str| names.get(name).cloned().map(TextualSum::atom);
     let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
         (renamed(array, names), bounds.iter().map(|one| substituted_subscript(one, &value)).collect())
@@ -100,7 +102,7 @@ struct UnitVersions<'a, 's> {
     old: &'a UnitFootprints,
     new: &'a UnitFootprints,
     /// The arrays whose layout changed. The rules G001 to G006 compare their uses.
-    reshaped: BTreeSet<&'a str>,
+    reshaped: FxHashSet<&'a str>,
     calls: &'a ProceduresByName<'a, 's>,
 }
 
@@ -139,8 +141,8 @@ impl UnitVersions<'_, '_> {
 
     /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are
     /// reported at the declaration and not at every `a(:)`.
-    fn inquiries(&self) -> BTreeMap<String, TextualSum> {
-        let mut values = BTreeMap::new();
+    fn inquiries(&self) -> FxHashMap<String, TextualSum> {
+        let mut values = FxHashMap::default();
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
         arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|one| one.upper().is_some()));
         for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped.contains(array.as_str())) {
@@ -162,7 +164,7 @@ impl UnitVersions<'_, '_> {
         &self,
         own: &UnitFootprints,
         other: &UnitFootprints,
-        inquiries: &BTreeMap<String, TextualSum>,
+        inquiries: &FxHashMap<String, TextualSum>,
     ) -> Vec<Footprint> {
         let changed = |name: &str| {
             let value = own.constants.get(name)?;
@@ -184,7 +186,7 @@ impl UnitVersions<'_, '_> {
     fn pairs(&self, target: &mut TargetFootprints) -> Vec<(Footprint, Footprint)> {
         let value = |name: &str| self.new.constants.get(name).or_else(|| self.old.constants.get(name)).copied();
         let constants = |footprint: &Footprint| {
-            let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+            let mut counts: FxHashMap<String, usize> = FxHashMap::default();
             for text in footprint.reads.keys().map(ElementRead::text).chain([list(Some(&footprint.range))]) {
                 let names = names_in(&text).filter(|name| value(name).is_some());
                 names.for_each(|name| *counts.entry(name.to_owned()).or_default() += 1);
