@@ -8,17 +8,15 @@ use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
 
 use camfort_math::symbolic::Affine;
+use camfort_semantics::sums::{integer_literal, linear_sum};
 use camfort_syntax::print::{Style, expression_text};
-use camfort_syntax::{
-    Argument, ArgumentValue, BinaryOperator, DimensionSpec, Expression, ExpressionKind, Literal, LiteralKind,
-    NameTable, Section, UnaryOperator,
-};
+use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, NameTable, Section};
 use rustc_hash::FxHashMap;
 
 /// An affine sum such as `2*i+n-1`, whose variables are represented by their source text.
 pub(super) type TextualSum = Affine<String>;
 
-/// Converts an expression to an affine sum. If a number overflows, the whole expression becomes a single opaque term.
+/// Converts an expression to an affine sum. If the sum is too large, the whole expression becomes one atom.
 pub(super) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
     sum_with(expression, names, &|operand| TextualSum::atom(text_of(operand, names)))
 }
@@ -28,63 +26,13 @@ type Evaluate<'e> = &'e dyn Fn(&Expression) -> TextualSum;
 
 /// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
 pub(super) fn sum_with(expression: &Expression, names: &NameTable, value: Evaluate<'_>) -> TextualSum {
-    add(TextualSum::default(), expression, 1, value).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
-}
-
-/// Returns `sum + factor * expression`, or `None` on overflow.
-fn add(sum: TextualSum, expression: &Expression, factor: i64, value: Evaluate<'_>) -> Option<TextualSum> {
-    let atom = |sum: TextualSum| sum.checked_add_multiple(&value(expression), factor);
-    match &expression.kind {
-        ExpressionKind::Parenthesised(inner) => add(sum, inner, factor, value),
-        ExpressionKind::Unary(UnaryOperator::Plus, inner) => add(sum, inner, factor, value),
-        ExpressionKind::Unary(UnaryOperator::Minus, inner) => add(sum, inner, factor.checked_neg()?, value),
-        ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
-            [(BinaryOperator::Multiply, second)] => match (integer(&operations.first), integer(second)) {
-                (Some(number), _) => add(sum, second, factor.checked_mul(number)?, value),
-                (_, Some(number)) => add(sum, &operations.first, factor.checked_mul(number)?, value),
-                _ => atom(sum),
-            },
-            rest if rest.iter().all(|(op, _)| matches!(op, BinaryOperator::Add | BinaryOperator::Subtract)) => {
-                let mut sum = add(sum, &operations.first, factor, value)?;
-                for (operator, operand) in rest {
-                    let is_less = *operator == BinaryOperator::Subtract;
-                    sum = add(sum, operand, if is_less { factor.checked_neg()? } else { factor }, value)?;
-                }
-                Some(sum)
-            }
-            _ => atom(sum),
-        },
-        ExpressionKind::Literal(_)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Reference(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::Unary(..)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::ImpliedDo(_)
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => match integer(expression) {
-            Some(number) => sum.checked_add_constant(factor.checked_mul(number)?),
-            None => atom(sum),
-        },
-    }
+    linear_sum(expression, &integer_literal, &mut |summand| Some(value(summand)))
+        .unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
 
 /// Returns the text of an expression without blanks.
 pub(super) fn text_of(expression: &Expression, names: &NameTable) -> String {
     expression_text(expression, names, Style::Fortran).chars().filter(|c| !c.is_whitespace()).collect()
-}
-
-fn integer(expression: &Expression) -> Option<i64> {
-    if let ExpressionKind::Parenthesised(inner) = &expression.kind {
-        return integer(inner);
-    }
-    let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(value), .. }) = expression.kind else {
-        return None;
-    };
-    value
 }
 
 /// Adds a constant to a sum, saturating on overflow.

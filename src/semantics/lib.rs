@@ -8,7 +8,8 @@
 //! 1. [`names`] resolves each name to a symbol, with its type and shape.
 //! 2. [`flow`] builds the control flow graph of a unit, with its loops and reaching definitions.
 //! 3. [`procedures`] computes the side effects of statements and procedures.
-//! 4. [`values`] translates expressions to symbolic terms, and lists the accesses to each variable.
+//! 4. [`sums`] converts an integer expression to a linear sum.
+//! 5. [`values`] translates expressions to symbolic terms, and lists the accesses to each variable.
 //!
 //! The example `array_reads` goes from the bytes of a file to its array reads:
 //! `cargo run -p camfort-semantics --example array_reads -- FILE`.
@@ -32,4 +33,5 @@
 pub mod flow;
 pub mod names;
 pub mod procedures;
+pub mod sums;
 pub mod values;

@@ -4,6 +4,7 @@
 //! a component of an array of structures is an array. Unsupported expressions become [`DataExpression::Unknown`]. A
 //! condition is violated only if it is false for every value of its unknown parts.
 
+use camfort_semantics::sums::{Arithmetic, Operation};
 use serde::{Deserialize, Serialize};
 
 use super::value::{DataType, Value};
@@ -189,6 +190,20 @@ impl DataOperator {
             DataOperator::GreaterEqual => ">=",
             DataOperator::Equivalent => ".eqv.",
             DataOperator::NotEquivalent => ".neqv.",
+        }
+    }
+}
+
+impl Arithmetic for DataExpression {
+    fn operation(&self) -> Operation<'_, Self> {
+        match self {
+            DataExpression::Binary(DataOperator::Add, left, right) => Operation::sum([(&**left, 1), (&**right, 1)]),
+            DataExpression::Binary(DataOperator::Subtract, left, right) => {
+                Operation::sum([(&**left, 1), (&**right, -1)])
+            }
+            DataExpression::Binary(DataOperator::Multiply, left, right) => Operation::product([&**left, &**right]),
+            DataExpression::Negate(operand) => Operation::sum([(&**operand, -1)]),
+            _ => Operation::Operand,
         }
     }
 }

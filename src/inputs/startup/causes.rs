@@ -98,7 +98,9 @@ impl CauseFinder<'_> {
                 };
                 if is_positive { self.part(builder, counter, Alarm::Positive) } else { None }
             }
-            (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[counter, _]) if last? > 0 => {
+            (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[left, right]) => {
+                let (counter, step) = if last.is_some() { (left, right) } else { (right, left) };
+                builder.as_integer(step).filter(|&step| step > 0)?;
                 self.part(builder, counter, alarm).and(constant(true))
             }
             (

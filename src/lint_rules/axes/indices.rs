@@ -4,11 +4,11 @@
 //! reference makes the whole expression opaque, so flattened indices such as `i + (j-1)*nx` have no axis.
 
 use camfort_semantics::names::{PartClass, Resolved};
+use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::Shifted;
+use camfort_syntax::forms::{Shifted, as_reference};
 use camfort_syntax::{
-    Argument, BinaryOperator, Expression, ExpressionKind, Identifier, Literal, LiteralKind, Name, Part, Reference,
-    StatementId, Tree, UnaryOperator, UnitId,
+    Argument, Expression, ExpressionKind, Identifier, Name, Part, Reference, StatementId, Tree, UnitId,
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
@@ -290,27 +290,15 @@ impl<'t> IndexReader<'t> {
 
     /// Adds the summands of an expression to `terms`. Returns `None` if the expression is too complex, such as a
     /// product or a function reference.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a sum")]
     fn add_terms(&mut self, expression: &Expression, is_negated: bool, terms: &mut IndexTerms) -> Option<()> {
-        match &expression.kind {
-            &ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), .. }) => {
-                terms.offset = terms.offset.checked_add(if is_negated { value.checked_neg()? } else { value })?;
-                Some(())
+        for (summand, sign) in summands(expression, &|_| None)? {
+            let sign = if is_negated { -sign } else { sign };
+            match integer_literal(summand) {
+                Some(value) => terms.offset = terms.offset.checked_add(value.checked_mul(sign)?)?,
+                None => self.add_reference(as_reference(summand)?, summand.span, sign < 0, terms)?,
             }
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
-                self.add_terms(inner, is_negated, terms)
-            }
-            ExpressionKind::Unary(UnaryOperator::Minus, inner) => self.add_terms(inner, !is_negated, terms),
-            ExpressionKind::Binary(sum) => {
-                matches!(sum.rest.first()?.0, BinaryOperator::Add | BinaryOperator::Subtract).then_some(())?;
-                self.add_terms(&sum.first, is_negated, terms)?;
-                sum.rest.iter().try_for_each(|(operator, operand)| {
-                    self.add_terms(operand, is_negated != (*operator == BinaryOperator::Subtract), terms)
-                })
-            }
-            ExpressionKind::Reference(reference) => self.add_reference(reference, expression.span, is_negated, terms),
-            _ => None,
         }
+        Some(())
     }
 
     fn add_reference(

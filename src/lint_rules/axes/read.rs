@@ -2,8 +2,9 @@
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::PartClass;
+use camfort_semantics::sums::{constant_value, integer_literal};
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::{Shifted, as_reference};
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{
     Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement, walk_subexpressions,
 };
@@ -57,29 +58,15 @@ fn switched_size(formula: &Expression) -> Option<&Expression> {
     let mut names = Vec::new();
     walk_subexpressions(formula, &mut |it| names.extend(matches!(it.kind, ExpressionKind::Reference(_)).then_some(it)));
     let mut sizes = <[_; 2]>::try_from(names).ok()?.into_iter().filter(|&size| {
-        let value = |rank| polynomial(formula, &|name| if std::ptr::eq(name, size) { ARBITRARY_SIZE } else { rank });
+        let value = |rank| {
+            constant_value(formula, &|operand| match as_name(operand) {
+                Some(_) => Some(if std::ptr::eq(operand, size) { ARBITRARY_SIZE } else { rank }),
+                None => integer_literal(operand),
+            })
+        };
         [2, 3].map(value).contains(&Some(ARBITRARY_SIZE)) && [1, 2].map(value).contains(&Some(1))
     });
     sizes.next().filter(|_| sizes.next().is_none())
-}
-
-/// Evaluates sums and products of integers and names.
-#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a polynomial")]
-fn polynomial(expression: &Expression, value_of: &dyn Fn(&Expression) -> i64) -> Option<i64> {
-    match &expression.kind {
-        ExpressionKind::Parenthesised(inner) => polynomial(inner, value_of),
-        ExpressionKind::Reference(name) => name.as_name().map(|_| value_of(expression)),
-        ExpressionKind::Binary(chain) => {
-            let first = polynomial(&chain.first, value_of)?;
-            chain.rest.iter().try_fold(first, |left, (operator, right)| match operator {
-                BinaryOperator::Add => left.checked_add(polynomial(right, value_of)?),
-                BinaryOperator::Subtract => left.checked_sub(polynomial(right, value_of)?),
-                BinaryOperator::Multiply => left.checked_mul(polynomial(right, value_of)?),
-                _ => None,
-            })
-        }
-        _ => Shifted::new(expression).distance_from(Shifted::literal(0)),
-    }
 }
 
 struct SiteReader<'t>(IndexReader<'t>);

@@ -1,5 +1,7 @@
 //! Integer expressions as sums.
 
+use camfort_math::symbolic::Affine;
+use camfort_semantics::sums::{Arithmetic, Operation, linear_sum};
 use camfort_source::limits;
 
 use super::build::{arithmetic, integer, negative};
@@ -17,56 +19,36 @@ pub(super) struct Linear {
 /// The maximum number of terms in a sum that is analysed.
 const MAX_TERMS: usize = 12;
 
+impl Arithmetic for Formula {
+    fn operation(&self) -> Operation<'_, Self> {
+        match self.kind() {
+            Kind::Arithmetic(FormulaOperator::Add, left, right) => Operation::sum([(left, 1), (right, 1)]),
+            Kind::Arithmetic(FormulaOperator::Subtract, left, right) => Operation::sum([(left, 1), (right, -1)]),
+            Kind::Arithmetic(FormulaOperator::Multiply, left, right) => Operation::product([left, right]),
+            Kind::Negative(operand) => Operation::sum([(operand, -1)]),
+            _ => Operation::Operand,
+        }
+    }
+}
+
 impl Linear {
     /// Converts an integer expression to a sum. Returns `None` for any other expression, or on overflow.
     pub(super) fn new(formula: &Formula) -> Option<Linear> {
-        let mut sum = Linear { terms: Vec::new(), constant: 0 };
-        sum.add(formula, 1)?;
-        sum.terms.retain(|(_, factor)| *factor != 0);
-        Some(sum)
+        let mut atoms = Vec::new();
+        let sum = numbered_sum(formula, &mut atoms)?;
+        Some(Linear::from_numbered(&sum, &atoms))
     }
 
     /// Returns the difference of two expressions.
     pub(super) fn difference(left: &Formula, right: &Formula) -> Option<Linear> {
-        let mut sum = Linear::new(left)?;
-        sum.add(right, -1)?;
-        sum.terms.retain(|(_, factor)| *factor != 0);
-        Some(sum)
+        let mut atoms = Vec::new();
+        let sum = numbered_sum(left, &mut atoms)?.checked_add_multiple(&numbered_sum(right, &mut atoms)?, -1)?;
+        Some(Linear::from_numbered(&sum, &atoms))
     }
 
-    fn add(&mut self, formula: &Formula, factor: i64) -> Option<()> {
-        match formula.kind() {
-            Kind::Integer(value) => {
-                self.constant = self.constant.checked_add(value.checked_mul(factor)?)?;
-            }
-            Kind::Arithmetic(FormulaOperator::Add, left, right) => {
-                self.add(left, factor)?;
-                self.add(right, factor)?;
-            }
-            Kind::Arithmetic(FormulaOperator::Subtract, left, right) => {
-                self.add(left, factor)?;
-                self.add(right, factor.checked_neg()?)?;
-            }
-            Kind::Negative(operand) => self.add(operand, factor.checked_neg()?)?,
-            Kind::Arithmetic(FormulaOperator::Multiply, left, right) => match (left.as_integer(), right.as_integer()) {
-                (Some(number), _) => self.add(right, factor.checked_mul(number)?)?,
-                (_, Some(number)) => self.add(left, factor.checked_mul(number)?)?,
-                _ => self.add_atom(formula, factor)?,
-            },
-            _ => self.add_atom(formula, factor)?,
-        }
-        Some(())
-    }
-
-    fn add_atom(&mut self, atom: &Formula, factor: i64) -> Option<()> {
-        if !matches!(atom.type_(), Type::Integer(_)) || atom.rank() != 0 {
-            return None;
-        }
-        if let Some((_, known)) = self.terms.iter_mut().find(|(other, _)| other == atom) {
-            *known = known.checked_add(factor)?;
-            return Some(());
-        }
-        (!limits::reached!(MAX_TERMS, self.terms.len() >= MAX_TERMS)).then(|| self.terms.push((atom.clone(), factor)))
+    fn from_numbered(sum: &Affine<usize>, atoms: &[&Formula]) -> Linear {
+        let terms = sum.terms().map(|(&index, factor)| (atoms[index].clone(), factor)).collect();
+        Linear { terms, constant: sum.constant_term() }
     }
 
     /// Returns the coefficient of `atom` in the sum.
@@ -105,6 +87,18 @@ impl Linear {
             (Some(sum), constant) => raw(FormulaOperator::Subtract, sum, integer(constant.saturating_neg())),
         }
     }
+}
+
+/// Converts an expression to a sum over indices into `atoms`, so that the terms keep their source order.
+fn numbered_sum<'f>(formula: &'f Formula, atoms: &mut Vec<&'f Formula>) -> Option<Affine<usize>> {
+    linear_sum(formula, &Formula::as_integer, &mut |atom| {
+        let index = atoms.iter().position(|&known| known == atom).unwrap_or_else(|| {
+            atoms.push(atom);
+            atoms.len() - 1
+        });
+        let is_integer = matches!(atom.type_(), Type::Integer(_)) && atom.rank() == 0;
+        (is_integer && !limits::exceeds!(atoms.len(), MAX_TERMS)).then(|| Affine::atom(index))
+    })
 }
 
 fn scaled(atom: &Formula, factor: i64) -> Formula {

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::sums::increment;
 use rustc_hash::FxHashMap;
 
 use super::machine::Machine;
@@ -227,14 +228,17 @@ impl MonotonicChange {
             DataExpression::Constant(Value::Logical(value)) => Some(MonotonicChange::Set(*value)),
             DataExpression::Or(parts) if parts.contains(place) => Some(MonotonicChange::Set(true)),
             DataExpression::And(parts) if parts.contains(place) => Some(MonotonicChange::Set(false)),
-            DataExpression::Binary(DataOperator::Add, left, right) if **left == *place => {
-                matches!(**right, DataExpression::Constant(Value::Integer(1..))).then_some(MonotonicChange::Increment)
-            }
             DataExpression::Call(name, parts) if name == CONCATENATE => {
                 let trimmed = DataExpression::Call("trim".to_owned(), vec![place.clone()]);
                 (parts.first() == Some(&trimmed)).then_some(MonotonicChange::Increment)
             }
-            _ => None,
+            _ => {
+                let constant = |operand: &DataExpression| match operand {
+                    DataExpression::Constant(Value::Integer(number)) => i64::try_from(*number).ok(),
+                    _ => None,
+                };
+                (increment(value, &constant, &|operand| operand == place)? > 0).then_some(MonotonicChange::Increment)
+            }
         }
     }
 }

@@ -1,7 +1,6 @@
 //! Linear sums of integer variables and array extents, such as `nx + 2`, as plain data.
 
 use camfort_math::symbolic::Affine;
-use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 use serde::{Deserialize, Serialize};
 
 /// An integer that a [`SizeSum`] refers to.
@@ -19,38 +18,6 @@ pub enum SizeOperand {
 
 /// A linear sum of integer variables and array extents, such as `nx + 2`.
 pub type SizeSum = Affine<SizeOperand>;
-
-/// Converts an expression to a sum. `leaf` converts constants and variables; it is tried on every subexpression first.
-/// Returns `None` if the expression is not linear.
-#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a sum")]
-pub(super) fn linear_sum(
-    expression: &Expression,
-    leaf: &mut dyn FnMut(&Expression) -> Option<SizeSum>,
-) -> Option<SizeSum> {
-    if let Some(sum) = leaf(expression) {
-        return Some(sum);
-    }
-    let operations = match &expression.kind {
-        ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
-            return linear_sum(inner, leaf);
-        }
-        ExpressionKind::Unary(UnaryOperator::Minus, inner) => return linear_sum(inner, leaf)?.checked_mul(-1),
-        ExpressionKind::Binary(operations) => operations,
-        _ => return None,
-    };
-    let mut sum = linear_sum(&operations.first, leaf)?;
-    for (operator, operand) in &operations.rest {
-        let right = linear_sum(operand, leaf)?;
-        sum = match (operator, sum.as_constant()) {
-            (BinaryOperator::Add, _) => sum.checked_add_multiple(&right, 1)?,
-            (BinaryOperator::Subtract, _) => sum.checked_add_multiple(&right, -1)?,
-            (BinaryOperator::Multiply, Some(factor)) => right.checked_mul(factor)?,
-            (BinaryOperator::Multiply, None) => sum.checked_mul(right.as_constant()?)?,
-            _ => return None,
-        };
-    }
-    Some(sum)
-}
 
 /// Replaces every operand of a sum. Returns `None` if `replace` returns `None`, or on overflow.
 pub(super) fn replace_operands(

@@ -1,10 +1,12 @@
 //! Facts that the user states in the configuration.
 
 use camfort_math::symbolic::Relation;
+use camfort_semantics::sums::{integer_literal, linear_sum};
 use camfort_source::{FormChoice, PrescanOptions, prescan};
-use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementKind, Tree, nesting};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, Tree, nesting};
 
-use super::size::{SizeOperand, SizeSum, linear_sum};
+use super::size::{SizeOperand, SizeSum};
 
 /// A comparison of two linear integer expressions, such as `g%ied == g%iec + halo`.
 #[derive(Clone, Debug)]
@@ -46,7 +48,9 @@ impl StatedFact {
             BinaryOperator::Less => (Relation::NotNegative, -1, -1),
             _ => return Err(not_a_comparison()),
         };
-        let side = |side: &Expression| linear_sum(side, &mut |leaf| operand(&tree, leaf));
+        let default_integer =
+            |operand: &Expression| integer_literal(operand).filter(|&value| i32::try_from(value).is_ok());
+        let side = |side: &Expression| linear_sum(side, &default_integer, &mut |summand| variable(&tree, summand));
         let difference = || side(&comparison.first)?.checked_add_multiple(&side(right)?, -1);
         let sum =
             difference().and_then(|sum| sum.checked_mul(sign)?.checked_add_constant(offset)).ok_or_else(|| {
@@ -59,18 +63,10 @@ impl StatedFact {
     }
 }
 
-/// Converts an integer literal or a designator without subscripts. Literals are limited to the default integer range.
-#[expect(clippy::wildcard_enum_match_arm, reason = "a stated fact has only names and integers")]
-fn operand(tree: &Tree, expression: &Expression) -> Option<SizeSum> {
-    match &expression.kind {
-        ExpressionKind::Literal(literal) => match literal.kind {
-            LiteralKind::Integer(Some(value)) if i32::try_from(value).is_ok() => Some(SizeSum::constant(value)),
-            _ => None,
-        },
-        ExpressionKind::Reference(reference) if reference.parts.iter().all(|it| it.all_lists().next().is_none()) => {
-            let names: Vec<&str> = reference.parts.iter().map(|part| tree.names.text(part.name.name)).collect();
-            Some(SizeSum::atom(SizeOperand::Local(names.join("%"), None)))
-        }
-        _ => None,
-    }
+/// Converts a designator without subscripts.
+fn variable(tree: &Tree, expression: &Expression) -> Option<SizeSum> {
+    let parts = &as_reference(expression)?.parts;
+    let names: Vec<&str> = parts.iter().map(|part| tree.names.text(part.name.name)).collect();
+    let is_plain = parts.iter().all(|part| part.all_lists().next().is_none());
+    is_plain.then(|| SizeSum::atom(SizeOperand::Local(names.join("%"), None)))
 }

@@ -4,7 +4,9 @@
 //! sum, provided that it cannot change after the current statement.
 
 use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::sums::linear_sum;
 use camfort_semantics::values::ExpressionContext;
+use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use rustc_hash::FxHashMap;
@@ -13,7 +15,7 @@ use super::declarations::line_of;
 use super::naming::{DataClass, data_class};
 use super::position::{ControlPosition, ControlPositions};
 use super::record::DataFormula;
-use super::size::{SizeOperand, SizeSum, linear_sum, replace_operands, solve_for};
+use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 
 /// The maximum number of copies between local variables, as in `m = n; k = m`, that are traced back to evaluate a
@@ -31,6 +33,7 @@ pub(super) struct SumEvaluator<'t> {
 }
 
 /// The state while the value in one assignment, or the bounds in one ALLOCATE, are evaluated.
+#[derive(Clone, Copy)]
 struct SumContext<'c> {
     /// The source text of the object that the formula describes: `g` in `allocate (g%x(g%n))`.
     object: &'c str,
@@ -108,11 +111,13 @@ impl<'t> SumEvaluator<'t> {
     }
 
     fn evaluate(&self, id: StatementId, expression: &Expression, context: &mut SumContext<'_>) -> Option<SizeSum> {
-        linear_sum(expression, &mut |operand| match (self.context(id).constant(operand), &operand.kind) {
-            (Some(value), _) => Some(SizeSum::constant(value)),
-            (None, ExpressionKind::Reference(reference)) => self.operand(id, reference, context),
-            (None, _) => None,
-        })
+        let initial = *context;
+        // A local variable may be a copy of a constant.
+        let constant = |operand: &Expression| {
+            let copied = || self.operand(id, as_reference(operand)?, &mut { initial })?.as_constant();
+            self.context(id).constant(operand).or_else(copied)
+        };
+        linear_sum(expression, &constant, &mut |summand| self.operand(id, as_reference(summand)?, context))
     }
 
     fn operand(&self, id: StatementId, reference: &Reference, context: &mut SumContext<'_>) -> Option<SizeSum> {

@@ -1,8 +1,10 @@
 //! The integers to which every iteration of a loop adds a constant.
 
 use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::sums;
 use camfort_semantics::values::{ArrayKey, ExpressionContext};
-use camfort_syntax::{BinaryOperator, ExpressionKind, StatementId, StatementKind, declarative};
+use camfort_syntax::forms::as_name;
+use camfort_syntax::{StatementId, StatementKind, declarative};
 
 use super::unit::UnitCode;
 use crate::forward::region::LoopRegion;
@@ -40,22 +42,19 @@ impl UnitCode<'_> {
         found
     }
 
-    /// Returns the variable and the constant of a statement `n = n + c` or `n = n - c`, if only this unit changes `n`.
+    /// Returns the variable and the constant of an assignment such as `n = n + c`, if only this unit changes `n`.
     fn increment(&self, id: StatementId) -> Option<(ArrayKey, i64)> {
         let StatementKind::Assignment { target, value } = &self.tree.statements[id].kind else { return None };
-        let (name, ExpressionKind::Binary(sum)) = (target.as_name()?.name, &value.kind) else { return None };
-        let (ExpressionKind::Reference(first), [(operator, step)]) = (&sum.first.kind, sum.rest.as_slice()) else {
-            return None;
-        };
-        let key = self.key_of(id, target).filter(|_| first.as_name().is_some_and(|first| first.name == name))?;
+        let (name, key) = (target.as_name()?.name, self.key_of(id, target)?);
         let variable = self.resolved.symbol(key.symbol);
         let is_counter = variable.is_scalar_variable() && variable.type_.is_some_and(|type_| type_.is_integer());
         if !is_counter || self.is_shared(key.symbol) || !self.has_own_values(key.symbol) || self.tree.hides(id) {
             return None;
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement: id };
-        let sign = i64::from(*operator == BinaryOperator::Add) - i64::from(*operator == BinaryOperator::Subtract);
-        Some((key, context.constant(step).filter(|_| sign != 0)?.checked_mul(sign)?))
+        let step =
+            sums::increment(value, &|operand| context.constant(operand), &|operand| as_name(operand) == Some(name))?;
+        Some((key, step))
     }
 }
 
