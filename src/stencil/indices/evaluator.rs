@@ -8,11 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{FlowPosition, canonical};
 use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::sums::summands;
 use camfort_semantics::values::ExpressionContext;
 use camfort_source::{Span, limits};
+use camfort_syntax::forms::as_name;
 use camfort_syntax::intrinsics::{self, Evaluation};
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Reference, UnaryOperator};
+use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::bounded::Bounded;
 use super::context::ValueContext;
@@ -52,11 +54,30 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the possible values of an expression as linear sums, or `None` if an integer overflows or there are too
     /// many values.
     fn linear(&self, expression: &Expression) -> Option<Vec<Index>> {
+        let mut sum: Option<Vec<Index>> = None;
+        for (summand, coefficient) in summands(expression, &|operand| self.constant_operand(operand))? {
+            let values = self.summand(summand)?;
+            sum = match sum {
+                None if coefficient == 1 => Some(values),
+                None => Some(combined(&[Index::default()], &values, coefficient)?),
+                Some(sum) => Some(combined(&sum, &values, coefficient)?),
+            };
+        }
+        sum
+    }
+
+    /// Returns the value of a constant expression, or of a scalar that has the same value on all paths.
+    fn constant_operand(&self, operand: &Expression) -> Option<i64> {
+        if as_name(operand).is_none() {
+            return self.context.constant(operand);
+        }
+        let [value] = &self.summand(operand)?[..] else { return None };
+        value.form.as_constant()
+    }
+
+    /// Returns the possible values of an expression that is not a sum.
+    fn summand(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
-            ExpressionKind::Parenthesised(inner) => self.linear(inner),
-            ExpressionKind::Unary(UnaryOperator::Plus, inner) => self.linear(inner),
-            ExpressionKind::Unary(UnaryOperator::Minus, inner) => combined(&zero(), &self.linear(inner)?, -1),
-            ExpressionKind::Binary(operations) => self.operations(expression, &operations.first, &operations.rest),
             ExpressionKind::Conditional(tests, last) if !self.values.paper => {
                 // Each test precedes the values that it selects.
                 let mut selection = IndexSelection::Always;
@@ -72,7 +93,9 @@ impl<'a, 't> Evaluator<'a, 't> {
             ExpressionKind::Literal(_)
             | ExpressionKind::Complex(_)
             | ExpressionKind::Substring(..)
+            | ExpressionKind::Parenthesised(_)
             | ExpressionKind::Unary(..)
+            | ExpressionKind::Binary(_)
             | ExpressionKind::ArrayConstructor { .. }
             | ExpressionKind::ImpliedDo(_)
             | ExpressionKind::Conditional(..)
@@ -107,32 +130,6 @@ impl<'a, 't> Evaluator<'a, 't> {
             Some(value) => vec![Index::constant(value)],
             None => self.opaque(expression),
         }
-    }
-
-    #[expect(clippy::wildcard_enum_match_arm, reason = "what is not linear is opaque")]
-    fn operations(
-        &self,
-        whole: &Expression,
-        first: &Expression,
-        rest: &[(BinaryOperator, Expression)],
-    ) -> Option<Vec<Index>> {
-        let mut sum = self.linear(first)?;
-        for (operator, operand) in rest {
-            sum = match operator {
-                BinaryOperator::Add => combined(&sum, &self.linear(operand)?, 1)?,
-                BinaryOperator::Subtract => combined(&sum, &self.linear(operand)?, -1)?,
-                BinaryOperator::Multiply => {
-                    let factor = self.linear(operand)?;
-                    match (as_constant(&sum), as_constant(&factor)) {
-                        (_, Some(constant)) => combined(&zero(), &sum, constant)?,
-                        (Some(constant), None) => combined(&zero(), &factor, constant)?,
-                        (None, None) => return Some(self.folded(whole)),
-                    }
-                }
-                _ => return Some(self.folded(whole)),
-            };
-        }
-        Some(sum)
     }
 
     fn reference(&self, expression: &Expression, reference: &Reference) -> Option<Vec<Index>> {
@@ -262,17 +259,5 @@ impl<'a, 't> Evaluator<'a, 't> {
                 PartClass::Intrinsic | PartClass::StructureConstructor | PartClass::Constant => {}
             }
         }
-    }
-}
-
-fn zero() -> Vec<Index> {
-    vec![Index::default()]
-}
-
-/// Returns the constant that all the values equal, if any.
-fn as_constant(values: &[Index]) -> Option<i64> {
-    match values {
-        [one] => one.form.as_constant(),
-        _ => None,
     }
 }
