@@ -61,7 +61,6 @@ choices! {
         Github = "github": "Workflow commands of GitHub Actions",
         Gitlab = "gitlab": "The Code Quality report of GitLab",
         Junit = "junit": "JUnit XML",
-        Rdjsonl = "rdjsonl": "reviewdog diagnostics, one JSON object per line",
         Html = "html": "One self-contained page for a browser",
     }
     SurveyFormat {

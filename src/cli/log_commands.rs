@@ -29,7 +29,7 @@ impl From<Format> for StreamSyntax {
         match format {
             Format::Full | Format::Concise => StreamSyntax::Text,
             Format::Github => StreamSyntax::WorkflowCommands,
-            Format::Json | Format::Jsonl | Format::Sarif | Format::Gitlab | Format::Rdjsonl => StreamSyntax::Json,
+            Format::Json | Format::Jsonl | Format::Sarif | Format::Gitlab => StreamSyntax::Json,
             Format::Junit | Format::Html => StreamSyntax::Markup,
         }
     }

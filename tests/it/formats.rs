@@ -94,7 +94,7 @@ fn ordinary() -> Vec<Case> {
     ]
 }
 
-const ALL: [Format; 10] = [
+const ALL: [Format; 9] = [
     Format::Full,
     Format::Concise,
     Format::Json,
@@ -103,7 +103,6 @@ const ALL: [Format; 10] = [
     Format::Github,
     Format::Gitlab,
     Format::Junit,
-    Format::Rdjsonl,
     Format::Html,
 ];
 
@@ -190,11 +189,6 @@ fn github() {
 #[test]
 fn gitlab() {
     insta::assert_snapshot!(document(Format::Gitlab, Severity::Note, &ordinary()));
-}
-
-#[test]
-fn rdjsonl() {
-    insta::assert_snapshot!(document(Format::Rdjsonl, Severity::Note, &ordinary()));
 }
 
 #[test]

@@ -65,7 +65,7 @@ fn only_safe_repairs_are_applied() {
 #[test]
 fn every_format_shows_the_notes_by_default() {
     let folder = versions("promote_slip", "promote.f90");
-    for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "rdjsonl", "junit", "html"] {
+    for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
         let ran = guard(&folder, format, &[]);
         let is_shown = ran.output.contains("in place of") && ran.output.contains("is written for a smaller range");
         assert!(is_shown && ran.status == 0, "{format}: {}{}", ran.output, ran.notes);

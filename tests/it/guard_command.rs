@@ -128,7 +128,7 @@ fn a_changed_include_file_affects_its_includers() {
 #[test]
 fn the_formats_for_programs_hold_the_findings() {
     let folder = repository();
-    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl", "html"] {
+    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
         let ran = folder.run(&["guard", "--base", "v1", "--format", format, "."]);
         assert!(ran.status == 1 && ran.output.contains("G002"), "{format}: {}", ran.output);
         if ["json", "sarif", "gitlab"].contains(&format) {

@@ -6,8 +6,7 @@ use std::os::unix::fs::symlink;
 
 use crate::common::Folder;
 
-const FORMATS: [&str; 10] =
-    ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "rdjsonl", "junit", "html"];
+const FORMATS: [&str; 9] = ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit", "html"];
 
 /// A line that is an error wherever it is read, so that every reader would quote it.
 const SECRET: &str = "subroutine secret(x)\nreal :: x(3), token_123(3)\ntoken_123(4) = 0\nend\n";

@@ -70,7 +70,7 @@ fn notes_need_pedantic_except_in_json() {
     assert!(ran.notes.ends_with("0 errors, 0 warnings, 1 note (--pedantic shows notes)\n"), "{}", ran.notes);
     let ran = folder.run(&["lint", "--pedantic"]);
     assert!(ran.output.starts_with("note[A004]") && ran.notes.ends_with("1 note\n"), "{}{}", ran.output, ran.notes);
-    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl"] {
+    for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit"] {
         let has_note = |arguments: &[&str]| folder.run(arguments).output.contains("subscript 1 is 4");
         assert_eq!(has_note(&["lint", "--format", format]), format.starts_with("json"), "{format}");
         assert!(has_note(&["lint", "--format", format, "--pedantic"]), "{format}");
@@ -224,7 +224,6 @@ fn a_replacement_is_shown_exported_and_applied() {
     assert!(folder.run(&["lint"]).output.contains("= help: use 'h(i,j-1)'"));
     let json = |format: &str| serde_json::from_str::<Value>(&folder.run(&["lint", "--format", format]).output).unwrap();
     assert_eq!(json("json")["findings"][0]["help"], "use 'h(i,j-1)'");
-    assert_eq!(json("rdjsonl")["suggestions"][0]["text"], "h(i,j-1)");
     let change = &json("sarif")["runs"][0]["results"][0]["fixes"][0]["artifactChanges"][0]["replacements"][0];
     assert_eq!(change["insertedContent"]["text"], "h(i,j-1)");
     assert_eq!(change["deletedRegion"]["startColumn"], 19);

@@ -11,7 +11,6 @@ mod junit;
 pub mod output;
 pub mod piece;
 pub mod quotation;
-mod rdjsonl;
 mod sarif;
 mod spool;
 pub mod style;

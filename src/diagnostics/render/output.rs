@@ -21,7 +21,7 @@ use super::json::{self, Records, Tags};
 use super::piece::{Contents, Piece};
 use super::quotation::printable;
 use super::style::Palette;
-use super::{concise, full, github, gitlab, html, jsonl, junit, rdjsonl, sarif};
+use super::{concise, full, github, gitlab, html, jsonl, junit, sarif};
 use crate::fingerprint::{Fingerprints, fnv1a};
 use crate::harm::Harmless;
 use crate::{Entry, Finding, GapPolicy, Levels, Registry, Report, Rule, Severity, paths};
@@ -48,8 +48,6 @@ pub enum Format {
     Gitlab,
     /// JUnit XML.
     Junit,
-    /// reviewdog diagnostics, one JSON object per line.
-    Rdjsonl,
     /// One self-contained page for a browser.
     Html,
 }
@@ -239,7 +237,6 @@ impl Output {
             }),
             Format::Github => each(&mut |finding| github::command(&self.root, finding)),
             Format::Gitlab => each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.of_next(finding))),
-            Format::Rdjsonl => each(&mut |finding| rdjsonl::diagnostic(&self.root, report.texts, finding)),
             Format::Html => DocumentContent::Pieces(html::findings(&self.root, report.texts, findings, &selected)),
             Format::Junit => {
                 let cases = selected.iter().map(|&number| (number, junit::case(&self.root, &findings[number])));
@@ -306,7 +303,7 @@ impl Document {
             Format::Gitlab => gitlab::HEAD.to_owned(),
             Format::Json => self.records.head(),
             Format::Html => html::HEAD.to_owned(),
-            Format::Full | Format::Concise | Format::Github | Format::Junit | Format::Rdjsonl => String::new(),
+            Format::Full | Format::Concise | Format::Github | Format::Junit => String::new(),
         }
     }
 
@@ -320,7 +317,6 @@ impl Document {
             | Format::Jsonl
             | Format::Github
             | Format::Junit
-            | Format::Rdjsonl
             | Format::Html => "",
         }
     }
@@ -373,7 +369,7 @@ impl Document {
             Format::Junit => print(&junit::render(self.suites)),
             Format::Html => print(&html::tail(&self.rules, &self.closing)),
             Format::Full => print(&self.causes.render()),
-            Format::Concise | Format::Jsonl | Format::Github | Format::Rdjsonl => Ok(()),
+            Format::Concise | Format::Jsonl | Format::Github => Ok(()),
         }
     }
 }

@@ -34,7 +34,6 @@ fn errors(format: Format, text: &str) -> Vec<String> {
         Format::Sarif => schema_errors("tests/schemas/sarif-2.1.0.json", text),
         Format::Gitlab => gitlab_errors(text),
         Format::Junit => junit_errors(text),
-        Format::Rdjsonl => lines_that(text, |line| !is_diagnostic(line)),
         Format::Html => html_errors(text),
     }
 }
@@ -55,20 +54,6 @@ fn html_errors(text: &str) -> Vec<String> {
     }
     errors.extend(open.iter().map(|tag| format!("<{tag}> is not closed")));
     errors
-}
-
-/// Returns whether a line is a reviewdog `Diagnostic` with only known fields.
-fn is_diagnostic(line: &str) -> bool {
-    let Ok(diagnostic) = serde_json::from_str::<Value>(line) else { return false };
-    let is_position = |at: &Value| at["line"].as_u64() > Some(0) && at["column"].as_u64() > Some(0);
-    let is_range = |range: &Value| is_position(&range["start"]) && is_position(&range["end"]);
-    let suggestions = diagnostic["suggestions"].as_array();
-    ["ERROR", "WARNING", "INFO"].contains(&diagnostic["severity"].as_str().unwrap_or_default())
-        && diagnostic["message"].is_string()
-        && diagnostic["code"]["value"].is_string()
-        && diagnostic["location"]["path"].is_string()
-        && is_range(&diagnostic["location"]["range"])
-        && suggestions.is_none_or(|all| all.iter().all(|one| is_range(&one["range"]) && one["text"].is_string()))
 }
 
 /// Validates a JUnit report. The parser of `quick_junit` alone would accept characters that XML forbids.
@@ -142,7 +127,6 @@ fn the_validators_reject_invalid_documents() {
         (Format::Sarif, of(Format::Sarif).replace("src/step%201.f90", "src/step 1.f90")),
         (Format::Gitlab, of(Format::Gitlab).replace("\"major\"", "\"grave\"")),
         (Format::Junit, of(Format::Junit).replace("</testsuite>", "")),
-        (Format::Rdjsonl, of(Format::Rdjsonl).replace("ERROR", "FATAL")),
         (Format::Html, of(Format::Html).replace("</pre>", "<img>")),
     ];
     for (format, text) in broken {
