@@ -3,8 +3,10 @@
 //! The graph is plain data and does not refer to a syntax tree. Any other statement is modelled by making the variables
 //! that it may change unknown.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_semantics::names::{ScopeId, Shape, SymbolId, SymbolType};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
@@ -24,14 +26,26 @@ pub(crate) type CodeNodeId = usize;
 /// The scope or storage to which a variable belongs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Owner {
-    /// A program unit, identified by the key of its scope.
-    Unit(String),
+    /// A program unit or construct, by its scope in the file.
+    Unit(ScopeId),
     /// A module, by name.
     Module(String),
     /// A COMMON block, by name. The variable's path begins with its position in the block.
     Common(String),
     /// The caller of the procedure. The variable is the dummy argument at this position.
     Dummy(usize),
+}
+
+/// The variables of a COMMON block, in order. Program units share these variables only if their layouts are equal.
+pub(crate) type BlockLayout = Vec<MemberLayout>;
+
+/// The storage that one variable takes in a COMMON block.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum MemberLayout {
+    /// A variable of intrinsic type with constant bounds, which is not in an EQUIVALENCE.
+    Known(SymbolType, Option<Shape>),
+    /// Any other variable, by its file and symbol, so that it equals no other.
+    Unknown(PathBuf, SymbolId),
 }
 
 /// A variable of a procedure.
@@ -65,11 +79,18 @@ pub struct FileCode {
 }
 
 impl FileCode {
-    /// Finds a procedure by its key, or by its module and its name. Returns the procedure's index, and whether the name
-    /// is that of an ENTRY statement.
-    pub fn find(&self, module: Option<&str>, name: &str) -> Option<(usize, bool)> {
+    /// Finds a procedure by its scope, or by its module and its name. Returns the procedure's index, and whether the
+    /// name is that of an ENTRY statement.
+    pub fn find(&self, module: Option<&str>, key: &CalleeKey) -> Option<(usize, bool)> {
+        let name = match key {
+            CalleeKey::Unknown => return None,
+            CalleeKey::Scope(scope) => {
+                return self.procedures.iter().position(|code| code.scope == *scope).map(|index| (index, false));
+            }
+            CalleeKey::Name(name) => name.as_str(),
+        };
         let is_visible = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module.as_deref() == module;
-        let is_meant = |it: &ProcedureCode| it.key == name || is_visible(it) && it.name == name;
+        let is_meant = |it: &ProcedureCode| is_visible(it) && it.name == name;
         let is_entry = |it: &ProcedureCode| is_visible(it) && it.entries.iter().any(|entry| entry == name);
         let procedure = self.procedures.iter().position(is_meant).map(|index| (index, false));
         procedure.or_else(|| self.procedures.iter().position(is_entry).map(|index| (index, true)))
@@ -104,8 +125,8 @@ pub struct ProcedureCode {
     pub name: String,
     /// The module that the procedure belongs to.
     pub module: Option<String>,
-    /// The key that identifies the procedure within its file. The key consists of the procedure's line and name.
-    pub key: String,
+    /// The scope that identifies the procedure within its file.
+    pub scope: ScopeId,
     /// Whether this is a main program.
     pub is_main: bool,
     /// Whether this is an external procedure, which other files may call by its name alone.
@@ -116,7 +137,7 @@ pub struct ProcedureCode {
     pub paths: Arc<[String]>,
     pub variables: Vec<CodeVariable>,
     /// The name and the layout of each COMMON block that the procedure declares.
-    pub blocks: Vec<(String, String)>,
+    pub blocks: Vec<(String, BlockLayout)>,
     /// The number of dummy arguments.
     pub dummies: usize,
     /// The result variable of a function, if the result is a scalar of intrinsic type.
@@ -331,15 +352,42 @@ impl CallKind {
     }
 }
 
+/// The procedure that a call refers to. The default is an unknown procedure.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Callee {
+    /// The file that defines the procedure. It is empty for an external procedure whose file is not known yet.
+    pub file: String,
+    pub module: Option<String>,
+    pub key: CalleeKey,
+}
+
+/// The identity of a callee within its file or module.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub enum CalleeKey {
+    #[default]
+    Unknown,
+    /// A procedure of the caller's file.
+    Scope(ScopeId),
+    /// A procedure of another file.
+    Name(String),
+}
+
+impl Callee {
+    /// Returns an external procedure whose file is not known yet.
+    pub fn external(name: &str) -> Self {
+        Callee { key: CalleeKey::Name(name.to_owned()), ..Callee::default() }
+    }
+
+    /// Returns the name of a procedure of another file.
+    pub fn name(&self) -> Option<&str> {
+        if let CalleeKey::Name(name) = &self.key { Some(name) } else { None }
+    }
+}
+
 /// A call of a procedure, or another reference to it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Invocation {
-    /// The file that defines the callee. It is empty for an external procedure whose file is not known yet.
-    pub file: String,
-    pub module: Option<String>,
-    /// The callee's name, or the callee's `ProcedureCode::key` if it is defined in the caller's file. Empty if the
-    /// callee is unknown.
-    pub name: String,
+    pub callee: Callee,
     /// The callee's name as written in the call, unless that is the name of an intrinsic procedure.
     pub written: String,
     /// The actual arguments, by position.

@@ -9,38 +9,36 @@ use rustc_hash::FxHashSet;
 
 use super::program::{Assembly, NotInlined};
 use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
-use crate::code::{
-    CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning, ReadForm, changed_variables,
-};
+use crate::code::{CallKind, Callee, CodeNodeId, FileCode, NodeKind, Owner, Positioning, ReadForm, changed_variables};
 use crate::expression::{DataExpression, DataVariableId};
 
 impl Assembly<'_> {
     /// Returns the possible callees of a call.
-    pub(super) fn targets(&self, call: &Invocation) -> Vec<CallTarget> {
-        let mut found = targets_in(self.files_of(call), call);
-        let is_external = |code: &Arc<FileCode>| !code.separate.iter().any(|(_, name)| *name == call.name);
-        if found.is_empty() && call.module.is_some() && self.files_of(call).iter().all(is_external) {
+    pub(super) fn targets(&self, callee: &Callee) -> Vec<CallTarget> {
+        let targets = targets_in(self.files_of(callee), callee);
+        let Some(name) = callee.name() else { return targets };
+        let is_external = |code: &Arc<FileCode>| code.separate.iter().all(|(_, separate)| separate != name);
+        if targets.is_empty() && callee.module.is_some() && self.files_of(callee).iter().all(is_external) {
             // The module may only have its interface.
-            let external = Invocation { file: String::new(), module: None, ..call.clone() };
-            found = targets_in(self.files_of(&external), &external);
+            return self.targets(&Callee::external(name));
         }
-        found
+        targets
     }
 
     /// Returns the files that may define the callee.
-    fn files_of(&self, call: &Invocation) -> Vec<Arc<FileCode>> {
-        match (call.file.as_str(), call.name.as_str()) {
-            ("", "") => Vec::new(),
-            ("", name) => self.sources.of_external(name),
+    fn files_of(&self, callee: &Callee) -> Vec<Arc<FileCode>> {
+        match (callee.file.as_str(), callee.name()) {
+            ("", None) => Vec::new(),
+            ("", Some(name)) => self.sources.of_external(name),
             (path, _) => self.sources.of_path(path).into_iter().collect(),
         }
     }
 
     /// Returns whether the callee is a module procedure that a submodule defines.
-    pub(super) fn is_separate(&self, call: &Invocation) -> bool {
-        let Some(module) = &call.module else { return false };
-        let is_meant = |(of, name): &(String, String)| of == module && *name == call.name;
-        self.files_of(call).iter().any(|code| code.separate.iter().any(is_meant))
+    pub(super) fn is_separate(&self, callee: &Callee) -> bool {
+        let (Some(module), Some(name)) = (&callee.module, callee.name()) else { return false };
+        let is_meant = |(host, separate): &(String, String)| host == module && separate == name;
+        self.files_of(callee).iter().any(|code| code.separate.iter().any(is_meant))
     }
 
     /// Models a call of an unknown procedure.
@@ -176,10 +174,10 @@ impl Assembly<'_> {
                 NodeKind::Stop => effects.stops = true,
                 NodeKind::Call(call) => {
                     changed.extend(&call.changes);
-                    let targets = self.targets(call);
+                    let targets = self.targets(&call.callee);
                     match call.kind {
                         CallKind::Indirect => effects.is_indirect = true,
-                        _ if self.is_separate(call) => effects.reads = true,
+                        _ if self.is_separate(&call.callee) => effects.reads = true,
                         CallKind::Call | CallKind::Reference => effects.is_unknown |= targets.is_empty(),
                         CallKind::Passed => {
                             let is_new = |it: &&CallTarget| self.passed.iter().all(|known| known.key() != it.key());

@@ -13,9 +13,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::code::{
-    ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation,
-    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, in_order,
-    is_alike, renamed, renamed_item, variable_of,
+    ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable,
+    Invocation, NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables,
+    in_order, is_alike, renamed, renamed_item, variable_of,
 };
 use crate::expression::{DataExpression, DataVariable, DataVariableId};
 
@@ -180,7 +180,7 @@ pub(super) struct Assembly<'f> {
     /// The values that variables have when the program begins.
     initial: BTreeMap<DataVariableId, DataExpression>,
     /// The different layouts with which each COMMON block is declared, keyed by the block's name.
-    pub(super) layouts: FxHashMap<String, FxHashSet<String>>,
+    pub(super) layouts: FxHashMap<String, FxHashSet<BlockLayout>>,
     in_blocks: Vec<(String, DataVariableId)>,
 }
 
@@ -237,14 +237,15 @@ impl Assembly<'_> {
     }
 
     /// Returns the prefix of the key that identifies a variable throughout the inlined program.
-    fn key(path: &str, procedure: &str, owner: &Owner, bindings: &[DummyMeaning]) -> String {
+    fn key(procedure: &ProcedureCode, owner: &Owner, bindings: &[DummyMeaning]) -> String {
+        let path = &procedure.path;
         match owner {
-            Owner::Unit(scope) => format!("{path}#{scope}#"),
+            Owner::Unit(scope) => format!("{path}#{}#", scope.raw()),
             Owner::Module(module) => format!("{module}::"),
             Owner::Common(block) => format!("/{block}/"),
             Owner::Dummy(position) => match bindings.get(*position) {
                 Some(DummyMeaning::Alias(key)) => key.clone(),
-                Some(DummyMeaning::Own) | None => format!("{path}#{procedure}#{position}"),
+                Some(DummyMeaning::Own) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
             },
         }
     }
@@ -256,7 +257,7 @@ impl Assembly<'_> {
         of: &CodeVariable,
         bindings: &[DummyMeaning],
     ) -> DataVariableId {
-        let key = format!("{}{}", Self::key(&procedure.path, &procedure.key, &of.owner, bindings), of.path);
+        let key = format!("{}{}", Self::key(procedure, &of.owner, bindings), of.path);
         if let Some(&known) = self.known.get(&key) {
             if let Some(value) = &of.initial {
                 self.initial.entry(known).or_insert_with(|| value.clone());
@@ -415,10 +416,10 @@ impl Assembly<'_> {
         let site = self.site(of, site);
         let renamed: Vec<DataVariableId> =
             call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
-        let targets = self.targets(call);
+        let targets = self.targets(&call.callee);
         let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
         let not_inlined = NotInlined { site, changes: renamed, next: result.unwrap_or(next) };
-        if self.is_separate(call) {
+        if self.is_separate(&call.callee) {
             return NodeKind::Lost;
         }
         let target = match (call.kind, targets.as_slice()) {
@@ -506,7 +507,7 @@ impl Assembly<'_> {
         for position in 0..callee.dummies {
             inner.push(match call.arguments.get(position) {
                 Some(ActualArgument::Variable(owner, path)) => {
-                    DummyMeaning::Alias(format!("{}{path}", Self::key(&of.path, &of.key, owner, bindings)))
+                    DummyMeaning::Alias(format!("{}{path}", Self::key(of, owner, bindings)))
                 }
                 _ => DummyMeaning::Own,
             });

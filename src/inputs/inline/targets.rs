@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use crate::code::{CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode, in_order};
+use crate::code::{Callee, CodeNodeId, CodeVariable, FileCode, Owner, ProcedureCode, in_order};
 use crate::expression::DataVariableId;
 
 /// A possible callee.
@@ -60,7 +60,7 @@ impl SideEffects {
 /// Returns whether other procedures can access a variable without receiving it as an argument.
 pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool {
     match &code.owner {
-        Owner::Unit(scope) => *scope != of.key || code.is_shared,
+        Owner::Unit(scope) => *scope != of.scope || code.is_shared,
         Owner::Module(_) | Owner::Common(_) => true,
         Owner::Dummy(_) => false,
     }
@@ -72,15 +72,10 @@ pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
 }
 
 /// Searches the given files for the possible callees of a call.
-pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<CallTarget> {
-    let mut found = Vec::new();
-    if call.name.is_empty() {
-        return found;
-    }
-    for code in files {
-        if let Some((index, is_entry)) = code.find(call.module.as_deref(), &call.name) {
-            found.push(CallTarget { code, index, is_entry });
-        }
-    }
-    found
+pub(super) fn targets_in(files: Vec<Arc<FileCode>>, callee: &Callee) -> Vec<CallTarget> {
+    let target = |code: Arc<FileCode>| {
+        let (index, is_entry) = code.find(callee.module.as_deref(), &callee.key)?;
+        Some(CallTarget { code, index, is_entry })
+    };
+    files.into_iter().filter_map(target).collect()
 }

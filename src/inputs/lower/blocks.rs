@@ -2,10 +2,11 @@
 //! variables.
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
 use camfort_semantics::names::{Bounds, Resolved, ScopeKind, SymbolId};
 use camfort_syntax::{StatementKind, Tree, UnitId};
+
+use crate::code::{BlockLayout, MemberLayout};
 
 /// The COMMON blocks of the units of a file.
 #[derive(Debug, Default)]
@@ -16,8 +17,7 @@ pub(super) struct CommonBlocks(BTreeMap<UnitId, Vec<CommonBlock>>);
 pub(super) struct CommonBlock {
     /// The block's name; empty for blank COMMON.
     pub name: String,
-    /// The types and shapes of the block's variables in order, and whether any of the variables is in an EQUIVALENCE.
-    pub layout: String,
+    pub layout: BlockLayout,
     members: Vec<SymbolId>,
 }
 
@@ -39,7 +39,7 @@ impl CommonBlocks {
             for group in groups {
                 let name = group.name.map_or(String::new(), |name| tree.names.text(name.name).to_owned());
                 let at = blocks.iter().position(|block| block.name == name).unwrap_or_else(|| {
-                    blocks.push(CommonBlock { name, layout: String::new(), members: Vec::new() });
+                    blocks.push(CommonBlock { name, layout: Vec::new(), members: Vec::new() });
                     blocks.len() - 1
                 });
                 let members = group.entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
@@ -49,14 +49,15 @@ impl CommonBlocks {
         let path = &tree.source.texts.root().path;
         for block in found.values_mut().flatten() {
             for &member in &block.members {
-                let of = resolved.symbol(member);
-                let is_plain = of.type_.is_some_and(|type_| type_.derived().is_none()) && !of.equivalenced;
-                let shape = of.shape.as_ref();
+                let symbol = resolved.symbol(member);
                 let is_bounded = |bounds: &Bounds| bounds.lower.is_some() && bounds.upper.is_some();
-                let is_known = is_plain && shape.is_none_or(|shape| shape.bounds.iter().all(is_bounded));
-                // An unknown layout must not equal any other.
-                let alone = if is_known { String::new() } else { format!("{} {member:?}", path.display()) };
-                let _ = write!(block.layout, "{:?} {shape:?} {alone};", of.type_);
+                let has_bounds = symbol.shape.as_ref().is_none_or(|shape| shape.bounds.iter().all(is_bounded));
+                block.layout.push(match symbol.type_ {
+                    Some(type_) if type_.derived().is_none() && has_bounds && !symbol.equivalenced => {
+                        MemberLayout::Known(type_, symbol.shape.clone())
+                    }
+                    _ => MemberLayout::Unknown(path.to_path_buf(), member),
+                });
             }
         }
         CommonBlocks(found)

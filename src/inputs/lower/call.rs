@@ -138,7 +138,7 @@ impl<'t> Lower<'t> {
         &mut self,
         at: FlowPosition,
         call: &CallSite<'t>,
-        ([file, module, name], kind): ProcedureUse,
+        (callee, kind): ProcedureUse,
         message: &str,
         next: CodeNodeId,
     ) -> CodeNodeId {
@@ -155,9 +155,7 @@ impl<'t> Lower<'t> {
             call.reference.iter().flat_map(|reference| reference.arguments()).filter_map(|item| item.keyword);
         let invocation = Invocation {
             result,
-            file,
-            module: Some(module).filter(|module| !module.is_empty()),
-            name,
+            callee,
             written: if call.form == CallForm::Direct { call.name.to_owned() } else { String::new() },
             arguments,
             presence,

@@ -2,7 +2,7 @@
 
 use camfort_project::program::InitialValues;
 use camfort_semantics::names::{
-    BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId,
+    BaseType, Bounds, PartClass, Resolved, ScopeId, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId,
 };
 use camfort_source::{SourceNote, Span, limits};
 use camfort_syntax::{
@@ -24,8 +24,8 @@ pub(super) struct Lowering<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the tree.
     pub resolved: &'t Resolved,
-    /// The key that identifies the program unit within its file.
-    pub key: String,
+    /// The scope that identifies the program unit within its file.
+    pub scope: ScopeId,
     /// The position of each dummy argument, by its symbol.
     pub dummies: FxHashMap<SymbolId, usize>,
     /// The initial values of variables and the values of named constants of this file.
@@ -55,7 +55,7 @@ impl<'t> Lowering<'t> {
     pub(super) fn new(
         tree: &'t Tree,
         resolved: &'t Resolved,
-        key: String,
+        scope: ScopeId,
         dummies: FxHashMap<SymbolId, usize>,
         (initial, blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
     ) -> Self {
@@ -66,7 +66,7 @@ impl<'t> Lowering<'t> {
         Lowering {
             tree,
             resolved,
-            key,
+            scope,
             dummies,
             initial,
             blocks,
@@ -121,7 +121,7 @@ impl<'t> Lowering<'t> {
         let name = self.text(of.name).to_owned();
         match self.module_of(of) {
             Some(module) => (Owner::Module(module), name),
-            None => (Owner::Unit(format!("{:?}", of.scope)), name),
+            None => (Owner::Unit(of.scope), name),
         }
     }
 
@@ -158,7 +158,7 @@ impl<'t> Lowering<'t> {
         let bounds = bounds.iter().map(|it| if is_dynamic { [None, None] } else { [it.lower, it.upper] }).collect();
         let name = format!("{}{path}", self.text(of.name));
         let is_constant = matches!(of.kind, SymbolKind::Parameter(_));
-        let is_shared = !is_constant && (!matches!(owner, Owner::Unit(_)) || of.is_saved || !self.is_own(of));
+        let is_shared = !is_constant && (!matches!(owner, Owner::Unit(_)) || of.is_saved || of.scope != self.scope);
         let variable = DataVariable { name, data_type, bounds, is_opaque };
         let origin = of.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
         let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
@@ -207,10 +207,6 @@ impl<'t> Lowering<'t> {
         is_constant.then_some(value)
     }
 
-    fn is_own(&self, of: &Symbol) -> bool {
-        self.key == format!("{:?}", of.scope)
-    }
-
     /// Returns the variables that have been created so far for a symbol and its components.
     pub(super) fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
         let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
@@ -226,7 +222,7 @@ impl<'t> Lowering<'t> {
         }
         if of.type_.is_some_and(|type_| type_.derived().is_some()) {
             self.variable(symbol, "", of.type_, &[]);
-        } else if of.is_dummy || of.in_common || of.use_associated || !self.is_own(of) {
+        } else if of.is_dummy || of.in_common || of.use_associated || of.scope != self.scope {
             for leaf in self.leaves(symbol).into_iter().flatten() {
                 self.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
             }

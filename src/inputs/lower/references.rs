@@ -5,12 +5,11 @@ use camfort_semantics::procedures::ProcedureLocation;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementId};
 
-use super::unit::Lower;
-use crate::code::{CallKind, CodeNodeId, Invocation, NodeKind, Presence};
+use super::unit::{Lower, unit_scope};
+use crate::code::{CallKind, Callee, CalleeKey, CodeNodeId, Invocation, NodeKind, Presence};
 
-/// The file, module and name (or key) of a procedure, and the way in which a statement refers to it. The three strings
-/// are empty if the procedure is unknown.
-pub(super) type ProcedureUse = ([String; 3], CallKind);
+/// A procedure, and the way in which a statement refers to it.
+pub(super) type ProcedureUse = (Callee, CallKind);
 
 impl<'t> Lower<'t> {
     /// Adds a node before `next` for each procedure that a statement refers to. The call that `principal_call` finds is
@@ -28,8 +27,8 @@ impl<'t> Lower<'t> {
             if targets.is_empty() {
                 next = self.forget_symbols(self.site(id), given.clone(), next);
             }
-            for (place, kind) in targets {
-                next = self.refer(id, place, kind.not_inlined(), next);
+            for (callee, kind) in targets {
+                next = self.refer(id, callee, kind.not_inlined(), next);
                 self.forgotten.push((next, given.clone()));
             }
         }
@@ -38,7 +37,7 @@ impl<'t> Lower<'t> {
                 && reference.as_name().is_some()
                 && let Some(location) = symbol(reference).and_then(|symbol| calls.named(symbol))
             {
-                next = self.refer(id, self.place(&location), CallKind::Passed, next);
+                next = self.refer(id, self.callee(&location), CallKind::Passed, next);
             }
         });
         next
@@ -52,33 +51,24 @@ impl<'t> Lower<'t> {
         if let Some(name) = call.external.filter(|_| !matches!(call.known(), Some(ProcedureLocation::Here(_)))) {
             // The main program determines which of several external procedures is meant.
             return vec![match self.tree().names.get(name).and_then(|name| self.entries.get(&name)) {
-                Some(&unit) => (self.place(&ProcedureLocation::Here(unit)), CallKind::Reference),
-                None => ([String::new(), String::new(), name.to_owned()], CallKind::Call),
+                Some(&unit) => (self.callee(&ProcedureLocation::Here(unit)), CallKind::Reference),
+                None => (Callee::external(name), CallKind::Call),
             }];
         }
         let target = |location: Option<ProcedureLocation<'_>>| match location {
-            Some(location) => Some((self.place(&location), CallKind::Call)),
-            None if call.form == CallForm::Indirect => Some((Default::default(), CallKind::Indirect)),
+            Some(location) => Some((self.callee(&location), CallKind::Call)),
+            None if call.form == CallForm::Indirect => Some((Callee::default(), CallKind::Indirect)),
             // The operation may be intrinsic.
             None if call.reference.is_none() => None,
-            None => Some((Default::default(), CallKind::Call)),
+            None => Some((Callee::default(), CallKind::Call)),
         };
         call.candidates().into_iter().filter_map(target).collect()
     }
 
     /// Adds a node for a procedure that is not inlined.
-    pub(super) fn refer(
-        &mut self,
-        id: StatementId,
-        [file, module, name]: [String; 3],
-        kind: CallKind,
-        next: CodeNodeId,
-    ) -> CodeNodeId {
-        let module = Some(module).filter(|module| !module.is_empty());
+    pub(super) fn refer(&mut self, id: StatementId, callee: Callee, kind: CallKind, next: CodeNodeId) -> CodeNodeId {
         let call = Invocation {
-            file,
-            module,
-            name,
+            callee,
             written: String::new(),
             arguments: Vec::new(),
             presence: (Vec::new(), Presence::Unknown),
@@ -94,16 +84,18 @@ impl<'t> Lower<'t> {
         self.add(self.site(id), NodeKind::Call(Box::new(call)))
     }
 
-    pub(super) fn place(&self, location: &ProcedureLocation<'_>) -> [String; 3] {
+    fn callee(&self, location: &ProcedureLocation<'_>) -> Callee {
         match location {
-            ProcedureLocation::Here(unit) => {
-                let last = self.procedures.statements(*unit).last();
-                let key = last.map_or(String::new(), |&last| format!("{:?}", self.resolved().scope_of(last)));
-                [self.path.clone(), String::new(), key]
-            }
-            ProcedureLocation::OtherFile { file, module, name } => {
-                [file.display().to_string(), module.unwrap_or_default().to_owned(), (*name).to_owned()]
-            }
+            ProcedureLocation::Here(unit) => Callee {
+                file: self.path.clone(),
+                module: None,
+                key: CalleeKey::Scope(unit_scope(self.procedures, *unit)),
+            },
+            ProcedureLocation::OtherFile { file, module, name } => Callee {
+                file: file.display().to_string(),
+                module: module.map(str::to_owned),
+                key: CalleeKey::Name((*name).to_owned()),
+            },
         }
     }
 }

@@ -9,7 +9,7 @@ use camfort_project::program::calls::{FileCalls, ProgramCalls};
 use camfort_project::program::{FailureOptions, InitialValues};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::{Effects, FlowPosition};
-use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::names::{Resolved, ScopeId, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, KnownProcedures};
 use camfort_syntax::{
     Construct, DummyArgument, Intent, Name, Prefix, Statement, StatementId, StatementKind, Tree, Unit, UnitId,
@@ -56,6 +56,12 @@ fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
         }
     }
     found
+}
+
+/// Returns the scope that identifies a program unit within its file.
+pub(super) fn unit_scope(procedures: &FileProcedures<'_>, unit: UnitId) -> ScopeId {
+    let last = procedures.statements(unit).last().copied();
+    procedures.resolved.scope_of(last.unwrap_or(procedures.tree.units[unit].last))
 }
 
 /// Returns the separate module procedures of a file, which interface bodies declare with the MODULE prefix.
@@ -123,7 +129,7 @@ impl<'t> Lower<'t> {
         let procedures = &calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let own = procedures.statements(unit);
-        let key = own.last().map_or(String::new(), |&last| format!("{:?}", resolved.scope_of(last)));
+        let scope = unit_scope(procedures, unit);
         let mut dummies = FxHashMap::default();
         if let (Some(subprogram), Some(&last)) = (procedures.subprogram(unit), own.last()) {
             for (position, dummy) in subprogram.dummies.iter().enumerate() {
@@ -134,7 +140,7 @@ impl<'t> Lower<'t> {
                 }
             }
         }
-        let mut lowering = Lowering::new(tree, resolved, key, dummies, (initial, blocks.of_unit(unit)));
+        let mut lowering = Lowering::new(tree, resolved, scope, dummies, (initial, blocks.of_unit(unit)));
         own.iter().for_each(|&id| lowering.note_statement(id));
         Lower {
             lowering,
@@ -235,7 +241,7 @@ impl<'t> Lower<'t> {
         let is_main = self.tree().units[unit].kind == UnitKind::MainProgram;
         let may_change = !is_main && self.procedures.has_internal(unit);
         for (variable, &symbol) in self.lowering.variables.iter_mut().zip(&self.lowering.roots) {
-            let is_own = variable.owner == Owner::Unit(self.lowering.key.clone());
+            let is_own = variable.owner == Owner::Unit(self.lowering.scope);
             let is_changed = || self.effects.changes.iter().any(|&(changed, _)| changed == symbol);
             if variable.is_shared && is_own && !may_change && (is_main || !is_changed()) {
                 variable.is_shared = false;
@@ -265,7 +271,7 @@ impl<'t> Lower<'t> {
             result,
             name: subprogram.map_or(String::new(), |subprogram| self.text(subprogram.name.name).to_owned()),
             module,
-            key: self.lowering.key.clone(),
+            scope: self.lowering.scope,
             is_main: tree.units[unit].kind == UnitKind::MainProgram,
             is_external: tree.units[unit].parent.is_none(),
             path: path.to_owned(),

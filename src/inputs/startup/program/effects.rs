@@ -8,8 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::linked::{LinkedProgram, ProcedureNumber};
 use super::storage::{SlotNumber, SlotTable};
 use crate::code::{
-    ActualArgument, CallKind, CodeNodeId, Invocation, NodeKind, Owner, Presence, UNKNOWN_GROUP, changed_variables,
-    variable_of,
+    ActualArgument, CallKind, CalleeKey, CodeNodeId, Invocation, NodeKind, Owner, Presence, UNKNOWN_GROUP,
+    changed_variables, variable_of,
 };
 use crate::expression::DataVariableId;
 
@@ -110,7 +110,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             NodeKind::Stop => !code.unclear_stops.contains(&node),
             // A library does not know the program's variables.
             NodeKind::Call(call) if self.program.callees(procedure, node).is_empty() => match call.kind {
-                CallKind::Call => !call.name.is_empty() && !call.may_be_library && !is_broadcast(call),
+                CallKind::Call => call.callee.key != CalleeKey::Unknown && !call.may_be_library && !is_broadcast(call),
                 CallKind::Indirect => true,
                 CallKind::Reference | CallKind::Passed => false,
             },
@@ -186,5 +186,9 @@ impl<'p, 'f> EffectTable<'p, 'f> {
 /// Returns whether the name of a callee outside the project suggests a broadcast. A broadcast changes nothing in the
 /// MPI process that has read the values.
 fn is_broadcast(call: &Invocation) -> bool {
-    [&call.name, &call.written].iter().any(|name| name.contains("bcast") || name.contains("broadcast"))
+    call.callee
+        .name()
+        .into_iter()
+        .chain([call.written.as_str()])
+        .any(|name| name.contains("bcast") || name.contains("broadcast"))
 }

@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 
 use super::branches::{BuildBranch, open_branches};
 use crate::code::{
-    CallKind, CodeLine, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation, NodeKind, Owner, ProcedureCode,
+    CallKind, Callee, CodeLine, CodeNodeId, CodeVariable, FileCode, GroupVariable, NodeKind, Owner, ProcedureCode,
     ReadForm,
 };
 use crate::expression::DataExpression;
@@ -29,10 +29,11 @@ impl LinkedFile {
         let mut externals = FxHashMap::default();
         for node in code.procedures.iter().flat_map(|procedure| &procedure.nodes) {
             if let NodeKind::Call(call) = &node.kind
-                && !externals.contains_key(&call.name)
+                && let Some(name) = call.callee.name()
+                && !externals.contains_key(name)
             {
-                let files = calls.externals.files(&call.name, view.tree());
-                externals.insert(call.name.clone(), files.iter().map(|path| path.display().to_string()).collect());
+                let files = calls.externals.files(name, view.tree());
+                externals.insert(name.to_owned(), files.iter().map(|path| path.display().to_string()).collect());
             }
         }
         LinkedFile { code, externals, branches: open_branches(view) }
@@ -86,8 +87,7 @@ impl<'f> LinkedProgram<'f> {
                 if let NodeKind::Call(call) = kind
                     && call.kind != CallKind::Passed
                 {
-                    let mut callees =
-                        if call.name.is_empty() { Vec::new() } else { program.resolve(&files[file], call) };
+                    let mut callees = program.resolve(&files[file], &call.callee);
                     if callees.is_empty() {
                         callees.extend(namesakes.get(call.written.as_str()).into_iter().flatten());
                     }
@@ -98,15 +98,16 @@ impl<'f> LinkedProgram<'f> {
         program
     }
 
-    fn resolve(&self, caller: &LinkedFile, call: &Invocation) -> Vec<LinkedCallee> {
+    fn resolve(&self, caller: &LinkedFile, callee: &Callee) -> Vec<LinkedCallee> {
         let find = |path: &str, module: Option<&str>| {
             let file = *self.by_path.get(path)?;
-            let (index, is_entry) = self.files[file].code.find(module, &call.name)?;
+            let (index, is_entry) = self.files[file].code.find(module, &callee.key)?;
             Some(LinkedCallee { procedure: self.first[file] + index, is_entry })
         };
         // A module may have only the interface of an external procedure.
-        let externals = || caller.externals[&call.name].iter().filter_map(|path| find(path, None)).collect();
-        find(&call.file, call.module.as_deref()).map_or_else(externals, |callee| vec![callee])
+        let paths = callee.name().into_iter().flat_map(|name| &caller.externals[name]);
+        let externals = || paths.filter_map(|path| find(path, None)).collect();
+        find(&callee.file, callee.module.as_deref()).map_or_else(externals, |linked| vec![linked])
     }
 
     /// Returns whether a module procedure can fail, while the procedure of the same name in another copy of the module

@@ -47,8 +47,7 @@ impl<'f> SlotTable<'f> {
     /// an alias of another variable.
     pub(crate) fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
         match owner {
-            // The first parenthesis of a key must be that of a component.
-            Owner::Unit(scope) => format!("{}#{}#{path}", program.file(procedure), scope.replace('(', "")),
+            Owner::Unit(scope) => format!("{}#{}#{path}", program.file(procedure), scope.raw()),
             Owner::Module(module) => format!("{module}::{path}"),
             Owner::Common(block) => format!("/{block}/{path}"),
             Owner::Dummy(position) => format!("{procedure}@{position}{path}"),
