@@ -16,7 +16,7 @@ use super::function::{
 };
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
-use crate::indices::{Bindings, Evaluator, Index, OpaqueDependencies, combined, computed};
+use crate::indices::{Bindings, Evaluator, Index, IndexSum, OpaqueDependencies, OpaqueKey, combined, computed};
 
 /// The maximum nesting depth of statement functions that are inlined.
 const DEPTH: usize = 16;
@@ -151,7 +151,10 @@ impl Reader<'_, '_> {
                 kind_of(subscript, &scalars).unwrap_or_else(|form| {
                     // Every reference to the function reads the same elements.
                     let inside = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
-                    SubscriptKind::Index(vec![Index::opaque(format!("{name}[{form}]"), inside)])
+                    SubscriptKind::Index(vec![Index::opaque(
+                        OpaqueKey::InFunction(name.to_owned(), form.clone()),
+                        inside,
+                    )])
                 })
             };
             found.extend(self.read_of(summary, read, &actuals, span, &values));
@@ -314,7 +317,10 @@ impl Reader<'_, '_> {
 
 /// Substitutes the actual scalar arguments into a subscript from a function's summary. If the subscript does not depend
 /// on the arguments, returns its normal form as `Err`.
-fn kind_of<'s>(subscript: &'s FunctionSubscript, scalars: &[Option<Vec<Index>>]) -> Result<SubscriptKind, &'s str> {
+fn kind_of<'s>(
+    subscript: &'s FunctionSubscript,
+    scalars: &[Option<Vec<Index>>],
+) -> Result<SubscriptKind, &'s IndexSum> {
     match subscript {
         FunctionSubscript::Fixed(form) => Err(form),
         FunctionSubscript::Unclear(reason) => Ok(SubscriptKind::Unaligned(*reason)),

@@ -15,7 +15,7 @@ use super::dimension::{DimensionKind, Start};
 use super::reader::Reader;
 use super::section::is_one;
 use super::subscript::{Subscript, SubscriptKind};
-use crate::indices::{Bindings, Evaluator, Index, OpaqueDependencies};
+use crate::indices::{Bindings, Evaluator, Index, OpaqueDependencies, OpaqueKey};
 
 /// The section of the assignment's left side that an array constructor corresponds to, and the constructor's shift
 /// along that section.
@@ -84,8 +84,10 @@ impl Reader<'_, '_> {
             _ => None,
         };
         // An unknown index still varies with the left side.
-        let unknown =
-            || axis_index(along.axis, symbol).plus(&Index::opaque("[?]".to_owned(), OpaqueDependencies::default()), 1);
+        let unknown = || {
+            axis_index(along.axis, symbol)
+                .plus(&Index::opaque(OpaqueKey::UnknownShift, OpaqueDependencies::default()), 1)
+        };
         let Some(counted) = counted.or_else(unknown) else { return };
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         bindings.insert(symbol, vec![counted]);
@@ -243,7 +245,7 @@ impl Reader<'_, '_> {
 /// side. The index is recorded as depending on the implied DO variable `symbol`.
 fn axis_index(axis: usize, symbol: SymbolId) -> Index {
     Index::opaque(
-        format!("[{axis}]"),
+        OpaqueKey::LeftSection(axis),
         OpaqueDependencies { variables: [symbol].into(), ..OpaqueDependencies::default() },
     )
 }

@@ -21,7 +21,7 @@ use super::contribution::{Contribution, Root};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{BasedIndex, Reason};
-use crate::indices::{Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired};
+use crate::indices::{Index, IndexAtom, IndexSelection, IndexSum, OpaqueKey, ValueContext, are_paired};
 use crate::spec::ComputationKind;
 
 /// The loop variable or array section along which a subscript varies.
@@ -302,7 +302,7 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
         | SubscriptKind::Other(_)
         | SubscriptKind::Unaligned(_) => None,
     };
-    let by_place = || IndexSum::atom(IndexAtom::Opaque(format!("{:?}", subscript.span)));
+    let by_place = || IndexSum::atom(IndexAtom::Opaque(OpaqueKey::Unclassified(subscript.span).into()));
     AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
 }
 

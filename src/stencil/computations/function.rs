@@ -20,7 +20,7 @@ use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, Expressi
 use rustc_hash::FxHashMap;
 
 use super::Reason;
-use crate::indices::LowerBounds;
+use crate::indices::{IndexSum, LowerBounds};
 
 /// The array reads on which one result of a procedure depends.
 #[derive(Clone, Debug, Default)]
@@ -115,9 +115,8 @@ pub enum FunctionSubscript {
         /// Whether the function reads all the values, and not just one.
         are_all_read: bool,
     },
-    /// An index that does not depend on the arguments, or a whole dimension. The string is the subscript in normal
-    /// form.
-    Fixed(String),
+    /// An index that does not depend on the arguments, or a whole dimension.
+    Fixed(IndexSum),
     /// The subscript cannot be described.
     Unclear(Reason),
 }

@@ -25,7 +25,7 @@ use super::dimension::{DimensionKind, ReferenceDimension};
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
-use crate::indices::{Evaluator, Index, OpaqueDependencies};
+use crate::indices::{Evaluator, Index, OpaqueDependencies, OpaqueKey};
 
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
 /// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both
@@ -119,7 +119,7 @@ impl Reader<'_, '_> {
         if let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) {
             let name = context.tree.names.text(implied.variable.name);
             let counted = Index::opaque(
-                format!("[{name}]"),
+                OpaqueKey::ImpliedDo(name.to_owned()),
                 OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() },
             );
             bindings.insert(canonical(context.resolved, symbol), vec![counted]);
@@ -334,7 +334,7 @@ impl Reader<'_, '_> {
             if !indices.iter().all(|value| values.is_settled(used, position, value)) {
                 subscript.kind = match no_loop {
                     true => SubscriptKind::Index(vec![Index::opaque(
-                        format!("{indices:?}@{position:?}"),
+                        OpaqueKey::Evaluated(indices.clone(), position),
                         OpaqueDependencies::default(),
                     )]),
                     false => SubscriptKind::Other(Reason::LoopVaryingIndex),

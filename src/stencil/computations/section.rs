@@ -13,7 +13,9 @@ use super::alignment::Alignment;
 use super::dimension::{DimensionKind, ReferenceDimension, Start};
 use super::reader::Reader;
 use super::subscript::SubscriptKind;
-use crate::indices::{Bindings, Bounded, BoundedKey, Evaluator, Index, IndexAtom, LowerBound, OpaqueDependencies};
+use crate::indices::{
+    Bindings, Bounded, BoundedKey, Evaluator, Index, IndexAtom, LowerBound, OpaqueDependencies, OpaqueKey,
+};
 
 /// The maximum length of an array section that is expanded into individual reads.
 const WINDOW: i64 = 64;
@@ -148,9 +150,9 @@ impl Reader<'_, '_> {
             };
             let symbol = canonical(context.resolved, symbol);
             if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
-                let term = format!("{symbol:?}@{unit:?}");
-                then.push(IndexAtom::Opaque(term.clone()));
-                bindings.insert(symbol, vec![Index::opaque(term, OpaqueDependencies::default())]);
+                let key = OpaqueKey::OnEntry(symbol, unit);
+                then.push(IndexAtom::Opaque(key.clone().into()));
+                bindings.insert(symbol, vec![Index::opaque(key, OpaqueDependencies::default())]);
             }
         });
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
@@ -248,7 +250,7 @@ impl Reader<'_, '_> {
         {
             return SubscriptKind::Window(elements);
         }
-        SubscriptKind::Index(vec![Index::opaque(format!("[{}]", context.text(span)), inside)])
+        SubscriptKind::Index(vec![Index::opaque(OpaqueKey::Section(context.text(span)), inside)])
     }
 }
 

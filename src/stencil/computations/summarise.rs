@@ -21,7 +21,7 @@ use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use super::{Reason, relative};
-use crate::indices::{Index, IndexAtom, ScalarMemo, ValueContext};
+use crate::indices::{Index, IndexAtom, IndexSum, ScalarMemo, ValueContext};
 
 /// The maximum number of reads in a summary.
 const READS: usize = 256;
@@ -363,7 +363,7 @@ fn read(
     let name = |name: Name| values.tree.names.text(name).to_owned();
     let of_value = |value: &Index| {
         let found = index(values, contribution.position, value, position_of)?;
-        Ok(found.ok_or_else(|| format!("{:?}", value.form)))
+        Ok(found.ok_or_else(|| value.form.clone()))
     };
     let subscripts = contribution.read.subscripts.iter().map(|subscript| match &subscript.kind {
         SubscriptKind::Index(values) => several(values.iter().map(of_value), false),
@@ -383,13 +383,13 @@ fn read(
 }
 
 fn several(
-    values: impl Iterator<Item = Result<Result<FunctionIndex, String>, Reason>>,
+    values: impl Iterator<Item = Result<Result<FunctionIndex, IndexSum>, Reason>>,
     are_all_read: bool,
 ) -> FunctionSubscript {
-    let values: Result<Vec<Result<FunctionIndex, String>>, Reason> = values.collect();
+    let values: Result<Vec<Result<FunctionIndex, IndexSum>>, Reason> = values.collect();
     match values {
         Err(reason) => FunctionSubscript::Unclear(reason),
-        Ok(values) => match values.into_iter().collect::<Result<Vec<_>, String>>() {
+        Ok(values) => match values.into_iter().collect::<Result<Vec<_>, IndexSum>>() {
             Ok(values) => FunctionSubscript::Values { values, are_all_read },
             Err(form) => FunctionSubscript::Fixed(form),
         },

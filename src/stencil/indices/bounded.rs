@@ -1,10 +1,12 @@
 //! Identifies arrays, so that their lower bounds can be tracked.
 
 use camfort_semantics::flow::canonical;
-use camfort_semantics::names::{PartClass, TypeId};
+use camfort_semantics::names::{PartClass, SymbolId, TypeId};
 use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_syntax::intrinsics::Evaluation;
 use camfort_syntax::{Expression, ExpressionKind, Name, Reference};
+
+use super::opaque::OpaqueKey;
 
 /// The identity of an array for tracking its bounds. All objects of a type share one key per component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -36,8 +38,10 @@ impl BoundedKey {
 pub struct Bounded {
     /// The key under which the array's bounds are tracked.
     pub key: BoundedKey,
-    /// A name that distinguishes the array from the same component of another object: `a%x` from `b%x`.
-    name: String,
+    /// The variable that contains the array. It distinguishes `a%x` from `b%x`.
+    symbol: SymbolId,
+    /// The subscripts and components that lead from that variable to the array, such as `(i)%x`.
+    path: String,
 }
 
 impl Bounded {
@@ -45,17 +49,17 @@ impl Bounded {
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         let first = reference.parts.first()?;
         let symbol = canonical(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
-        let mut name = format!("{symbol:?}");
+        let mut path = String::new();
         let last = reference.parts.len() - 1;
         for (at, part) in reference.parts.iter().enumerate() {
             if at > 0 {
-                name += &format!("%{}", context.tree.names.text(part.name.name));
+                path += &format!("%{}", context.tree.names.text(part.name.name));
             }
             if at < last {
-                part.lists.iter().for_each(|list| name += &context.text(list.span));
+                part.lists.iter().for_each(|list| path += &context.text(list.span));
             }
         }
-        Some(Bounded { key: BoundedKey::new(context, reference)?, name })
+        Some(Bounded { key: BoundedKey::new(context, reference)?, symbol, path })
     }
 
     /// Returns the array if the expression is a whole array.
@@ -89,9 +93,9 @@ impl Bounded {
         Some((array, dimension))
     }
 
-    /// Returns the symbolic name of the array's lower bound in one dimension.
-    pub fn bound(&self, dimension: usize) -> String {
-        format!("lbound({},{dimension})", self.name)
+    /// Returns the identity of the array's lower bound in one dimension.
+    pub fn bound(&self, dimension: usize) -> OpaqueKey {
+        OpaqueKey::LowerBound(self.symbol, self.path.clone(), dimension)
     }
 }
 
@@ -102,6 +106,6 @@ pub(super) enum GivenBound {
     Known(i64),
     /// The lower bound of a dimension of another array.
     Same(Bounded, usize),
-    /// A non-constant expression in the source, identified by a symbolic name.
-    Written(String),
+    /// A non-constant expression in the source.
+    Written(OpaqueKey),
 }

@@ -15,6 +15,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::bound_copies::BoundCopies;
 use super::bounded::{Bounded, BoundedKey, GivenBound};
 use super::index::{Index, OpaqueDependencies};
+use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of copied bounds.
 const COPIES: usize = 8;
@@ -24,21 +25,21 @@ const COPIES: usize = 8;
 pub enum LowerBound {
     /// Every statement that sets the bounds of the array gives it this lower bound.
     Known(i64),
-    /// The bound is not a constant. Bounds with the same name are equal.
+    /// The bound is not a constant. Bounds with the same key are equal.
     Named {
-        /// A symbolic name that identifies the bound.
-        name: String,
+        /// The identity of the bound's value.
+        key: OpaqueKey,
         /// Whether nothing in the file determines the bound.
         is_open: bool,
     },
 }
 
 impl LowerBound {
-    /// Converts the bound to an `Index`: a constant, or an opaque atom with the bound's name.
+    /// Converts the bound to an `Index`: a constant, or an opaque atom with the bound's key.
     pub fn index(&self) -> Index {
         match self {
             LowerBound::Known(lower) => Index::constant(*lower),
-            LowerBound::Named { name, .. } => Index::opaque(name.clone(), OpaqueDependencies::default()),
+            LowerBound::Named { key, .. } => Index::opaque(key.clone(), OpaqueDependencies::default()),
         }
     }
 }
@@ -162,20 +163,20 @@ impl<'t> LowerBounds<'t> {
     }
 
     fn follow(&self, array: &Bounded, dimension: usize, depth: usize) -> LowerBound {
-        let named = |is_open| LowerBound::Named { name: array.bound(dimension), is_open };
+        let named = |is_open| LowerBound::Named { key: array.bound(dimension), is_open };
         let allocated = self.allocated.get(&array.key);
         let Some(given) = allocated.or_else(|| self.assigned.get(&array.key)) else { return named(true) };
         let mut found: Option<LowerBound> = None;
         for bounds in given {
             let bound = match bounds.get(dimension) {
                 Some(GivenBound::Known(lower)) => LowerBound::Known(*lower),
-                Some(GivenBound::Written(name)) => LowerBound::Named { name: name.clone(), is_open: false },
+                Some(GivenBound::Written(key)) => LowerBound::Named { key: key.clone(), is_open: false },
                 // An array that gets bounds several times may have had different ones when they were copied.
                 Some(GivenBound::Same(other, at))
                     if depth > 0 && self.allocated.get(&other.key).is_none_or(|all| all.len() == 1) =>
                 {
                     match self.follow(other, *at, depth - 1) {
-                        LowerBound::Named { name, .. } => LowerBound::Named { name, is_open: false },
+                        LowerBound::Named { key, .. } => LowerBound::Named { key, is_open: false },
                         known => known,
                     }
                 }
@@ -230,7 +231,7 @@ fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &E
     match copied {
         Some((array, dimension)) => GivenBound::Same(array, dimension),
         // Arrays that one statement allocates with the same expression have the same bound.
-        None => GivenBound::Written(format!("{}@{:?}", context.text(lower.span), context.statement)),
+        None => GivenBound::Written(OpaqueKey::WrittenBound(context.text(lower.span), context.statement)),
     }
 }
 

@@ -19,10 +19,10 @@ use camfort_syntax::{Expression, ExpressionKind, Reference};
 use super::bounded::Bounded;
 use super::context::ValueContext;
 use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, combined};
+use super::opaque::{self, OpaqueKey, ReplacedValues};
 
-/// The maximum length of the text that is substituted for a variable inside a non-linear part of an index (an opaque
-/// atom).
-const MAX_LENGTH: usize = 512;
+/// The maximum [size](opaque::size) of the values that are listed for a variable inside a non-linear part of an index.
+const MAX_REPLACED_SIZE: usize = 32;
 
 /// The values of the dummy arguments of a statement function or procedure.
 pub type Bindings = BTreeMap<SymbolId, Vec<Index>>;
@@ -193,7 +193,6 @@ impl<'a, 't> Evaluator<'a, 't> {
 
     /// Returns an expression as a single opaque atom, which is identified by its text and not analysed further.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
-        let mut text = self.context.text(expression.span);
         let mut inside = OpaqueDependencies::default();
         let mut replaced: BTreeSet<SymbolId> = BTreeSet::new();
         let mut settled: Vec<Span> = Vec::new();
@@ -209,21 +208,21 @@ impl<'a, 't> Evaluator<'a, 't> {
             }
         });
         // The same text is a different index if its variables have different values.
+        let mut meanings = Vec::new();
         for symbol in replaced {
             let values = self.variable(symbol).unwrap_or_default();
             values.iter().for_each(|value| {
                 inside.variables.extend(value.variables());
                 inside.add(&value.inside);
             });
-            let forms: Vec<&IndexSum> = values.iter().map(|value| &value.form).collect();
-            let meaning = format!("[{symbol:?}={forms:?}]");
-            // A long expression is identified by its position instead.
-            match !limits::exceeds!(meaning.len(), MAX_LENGTH) {
-                true => text.push_str(&meaning),
-                false => text.push_str(&format!("[{symbol:?}@{:?}]", self.position)),
-            }
+            let forms: Vec<IndexSum> = values.into_iter().map(|value| value.form).collect();
+            let is_large = limits::exceeds!(opaque::size(&forms), MAX_REPLACED_SIZE);
+            meanings.push((
+                symbol,
+                if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(forms) },
+            ));
         }
-        vec![Index::opaque(text, inside)]
+        vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), meanings), inside)]
     }
 
     fn note_reference(

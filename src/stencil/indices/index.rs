@@ -4,11 +4,14 @@
 //! *opaque* atom that records its variables.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use camfort_math::symbolic::Affine;
 use camfort_semantics::flow::BlockId;
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
+
+use super::opaque::OpaqueKey;
 
 /// The maximum number of values that are tracked for one index.
 pub(super) const VALUES: usize = 16;
@@ -18,8 +21,8 @@ pub(super) const VALUES: usize = 16;
 pub enum IndexAtom {
     /// A scalar variable.
     Variable(SymbolId),
-    /// Any other expression, identified by its text in lower case without blanks.
-    Opaque(String),
+    /// Any other value.
+    Opaque(Arc<OpaqueKey>),
 }
 
 impl IndexAtom {
@@ -36,7 +39,7 @@ impl IndexAtom {
 pub type IndexSum = Affine<IndexAtom>;
 
 /// One possible value of an index, with its dependencies and derivation.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Index {
     /// The normal form.
     pub form: IndexSum,
@@ -47,7 +50,7 @@ pub struct Index {
 }
 
 /// The variables, arrays and calls inside the opaque atoms of an index.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct OpaqueDependencies {
     /// The scalar variables.
     pub variables: BTreeSet<SymbolId>,
@@ -62,7 +65,7 @@ pub struct OpaqueDependencies {
 }
 
 /// The steps by which an index value was derived from the written text.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Derivation {
     /// Whether the value differs from the source text, because a scalar was replaced by its value or a function such as
     /// MOD was simplified.
@@ -115,9 +118,9 @@ impl Index {
         Index { form: Affine::atom(IndexAtom::Variable(symbol)), ..Index::default() }
     }
 
-    /// Creates an opaque atom that is identified by its text.
-    pub fn opaque(text: String, inside: OpaqueDependencies) -> Self {
-        Index { form: Affine::atom(IndexAtom::Opaque(text)), inside, ..Index::default() }
+    /// Creates an index that is a single opaque atom.
+    pub fn opaque(key: OpaqueKey, inside: OpaqueDependencies) -> Self {
+        Index { form: Affine::atom(IndexAtom::Opaque(Arc::new(key))), inside, ..Index::default() }
     }
 
     /// Returns every scalar variable in the index, including those inside opaque atoms.

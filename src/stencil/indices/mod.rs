@@ -26,6 +26,7 @@ mod index;
 mod jump;
 mod later_iterations;
 mod memo;
+mod opaque;
 mod ring;
 mod scalar_values;
 
@@ -38,3 +39,4 @@ pub use index::{
     Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, combined, computed,
 };
 pub use memo::ScalarMemo;
+pub use opaque::{OpaqueKey, ReplacedValues};

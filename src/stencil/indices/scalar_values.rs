@@ -15,6 +15,7 @@ use camfort_syntax::{Expression, ExpressionKind, Intent, StatementKind};
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexAtom, IndexSelection, OpaqueDependencies, VALUES, computed};
+use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of assignments that is followed.
 const DEPTH: usize = 64;
@@ -200,7 +201,7 @@ impl ValueContext<'_> {
             && !self.flow.positions_of(outermost).contains(&defined)
         {
             // The value is unknown, but invariant in the loops.
-            let fixed = Index::opaque(format!("{symbol:?}@{defined:?}"), OpaqueDependencies::default());
+            let fixed = Index::opaque(OpaqueKey::Assigned(symbol, defined), OpaqueDependencies::default());
             return Some(vec![fixed]);
         }
         if definition.kind != DefinitionKind::Assigned {
