@@ -244,14 +244,14 @@ impl Finding {
         })
     }
 
-    /// Returns a text that tells this fault from other faults of the same rule at the same location. It omits the
+    /// Returns a key that tells this fault from other faults of the same rule at the same location. It omits the
     /// evidence for a fault that concerns particular names, because each unit that includes a file has its own.
-    pub fn identity(&self) -> String {
+    pub fn identity(&self) -> impl Ord + Serialize + use<> {
         if self.subjects.is_empty() {
-            return self.text();
+            return (self.text(), None);
         }
         let starts: Vec<LineColumn> = [self.suspect()].into_iter().chain(&self.repeats).map(|it| it.start).collect();
-        format!("{} {starts:?} {}", self.severity.name(), self.message)
+        (self.message.clone(), Some((self.severity, starts)))
     }
 
     /// Returns the whole finding as one line of text, for formats that show neither the source nor separate fields.

@@ -174,10 +174,9 @@ impl Reported {
     fn new(output: &Output, finding: &Finding) -> Self {
         let (rule, at) = (finding.rule, &finding.location);
         let path = paths::below(&output.root, &at.path);
-        let place = format!("{}:{}:{}:{}", at.start.line, at.start.column, at.end.line, at.end.column);
-        let text = finding.identity();
-        let parts = [rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), place.as_bytes(), text.as_bytes()];
-        // NUL is an unambiguous separator, because codes, paths and locations cannot contain it.
+        let key = json::text(&(rule.code, at.start, at.end, finding.identity()));
+        // NUL is an unambiguous separator, because neither JSON nor a path can contain it.
+        let parts = [key.as_bytes(), path.as_os_str().as_encoded_bytes()];
         Reported {
             severity: finding.severity,
             rule,
