@@ -45,24 +45,18 @@ impl<K: Eq + Hash, T> SharedTable<K, T> {
 
 /// A cache with one value per file. An unreadable file has `None`.
 #[derive(Debug)]
-pub struct PerFile<T>(SharedTable<PathBuf, Traced<Option<Arc<T>>>>);
+pub struct PerFile<T>(OnceMap<PathBuf, Traced<Option<Arc<T>>>>);
 
 impl<T> Default for PerFile<T> {
     fn default() -> Self {
-        PerFile(SharedTable::default())
+        PerFile(OnceMap::default())
     }
 }
 
 impl<T> PerFile<T> {
-    /// Returns the value for a file, computing it if necessary.
-    pub fn get(&self, file: &Path, find_out: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
-        let key = file.to_path_buf();
-        let found = self.0.get(&key).unwrap_or_else(|| {
-            let found = Arc::new(Traced::new(|| find_out(file).map(Arc::new)));
-            self.0.extend(std::iter::once((key, Arc::clone(&found))));
-            found
-        });
-        found.get().clone()
+    /// Returns the value for a file, computing it if necessary. `compute` must not use this cache.
+    pub fn get(&self, file: &Path, compute: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
+        self.0.get_or_init(file.to_path_buf(), || Traced::new(|| compute(file).map(Arc::new))).into_inner()
     }
 }
 
