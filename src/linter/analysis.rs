@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Levels, Registry, Rule};
 use camfort_lint_rules::axes::{Axes, ProgramAxes, StatedAxes};
-use camfort_lint_rules::calls::{Calls, FileSignatures};
+use camfort_lint_rules::calls::Calls;
 use camfort_lint_rules::context::FileContext;
 use camfort_lint_rules::mpi::Mpi;
 use camfort_lint_rules::{FILE_FAMILIES, Family, ProgramFamily};
@@ -54,9 +54,9 @@ pub struct Lint {
     levels: Levels,
     check: AnalysisState<Check>,
     arrays: ArrayRules,
-    calls: FailingCalls,
+    failing_calls: FailingCalls,
     axes: Axes,
-    arguments: Calls,
+    calls: Calls,
     mpi: Mpi,
     program: Arc<ProgramModel>,
 }
@@ -80,9 +80,9 @@ impl Analysis for Lint {
             levels,
             check: AnalysisState::new(check),
             arrays: ArrayRules(AnalysisState::new(shapes)),
-            calls: FailingCalls(AnalysisState::new(requires)),
+            failing_calls: FailingCalls(AnalysisState::new(requires)),
             axes: Axes::new(axes),
-            arguments: Calls::default(),
+            calls: Calls::default(),
             mpi: Mpi::default(),
             program: Arc::default(),
         }
@@ -93,22 +93,22 @@ impl Analysis for Lint {
         let paths = collector.project().paths();
         let is_on = |family: &dyn Family| paths.iter().any(|path| self.levels.is_any_on(family.rules(), path));
         let needs_axes = is_on(&self.axes);
-        let program = if needs_axes || is_on(&self.arguments) || is_on(&self.mpi) {
+        let program = if needs_axes || is_on(&self.calls) || is_on(&self.mpi) {
             let files = collector.collect(&|view| {
-                (FileModel::collect(view), Axes::collect(view), Mpi::collect(view), FileSignatures::collect(view))
+                (FileModel::collect(view), Axes::collect(view), Mpi::collect(view), Calls::collect(view))
             });
             if needs_axes {
                 self.axes.solve(&files.parts(|(_, axes, ..)| axes));
             }
             self.mpi.solve(&files.parts(|(_, _, mpi, _)| mpi));
-            let program = Arc::new(ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project()));
-            self.arguments = Calls::new(Arc::clone(&program), &files.parts(|(.., signatures)| signatures));
-            program
+            self.calls.solve(&files.parts(|(.., signatures)| signatures));
+            Arc::new(ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project()))
         } else {
             Arc::new(ProgramModel::new(collector))
         };
         self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
-        self.calls.0.analysis_mut().set_program(Arc::clone(&program));
+        self.failing_calls.0.analysis_mut().set_program(Arc::clone(&program));
+        self.calls.set_program(Arc::clone(&program));
         self.program = program;
     }
 
@@ -120,11 +120,12 @@ impl Analysis for Lint {
     /// callee for itself.
     fn summarise(&self, view: &FileView<'_>, _: &SummaryLookup<'_, ()>) {
         self.arrays.0.summarise(view);
-        self.calls.0.summarise(view);
+        self.failing_calls.0.summarise(view);
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> LintOutcome {
-        self.report(view, &self.check_program(view, context))
+        let file = FileContext::new(view);
+        self.report(&file, &self.check_program(&file, context))
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
@@ -141,7 +142,10 @@ impl Lint {
     /// same as before in an unchanged file, the stored result stands, and the file is not even parsed.
     pub fn outcome(session: &Session<'_, Lint>, view: &FileView<'_>) -> LintOutcome {
         let Some(cache) = session.ask(|lint, _| lint.program.cache.clone()) else { return session.analyse(view) };
-        let check = |view: &FileView<'_>| untraced(|| session.ask_about(view, |lint, it| lint.check_program(view, it)));
+        // The report gets a context of its own: it would not learn the inputs of the answers that are computed here.
+        let check = |view: &FileView<'_>| {
+            untraced(|| session.ask_about(view, |lint, context| lint.check_program(&FileContext::new(view), context)))
+        };
         let digest =
             |checked: &[CheckedFamily]| serialised_digest(&Vec::from_iter(checked.iter().map(|it| &it.findings)));
         let ask = |configuration: &Configuration| match configuration == view.configuration() {
@@ -153,7 +157,7 @@ impl Lint {
             let outcome = Lint::merge_branches(view, &|view| {
                 let checked = check(view);
                 probes.borrow_mut().push((view.configuration().clone(), digest(&checked)));
-                session.ask(|lint, _| lint.report(view, &checked))
+                session.ask(|lint, _| lint.report(&FileContext::new(view), &checked))
             });
             (outcome, probes.into_inner())
         };
@@ -170,31 +174,31 @@ impl Lint {
 
     /// Returns only the findings of the families that need facts from other files.
     pub fn program_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
-        self.reporter().findings(view, Some(&self.program), &self.program_families(view, context), Vec::new())
+        let families = self.program_families(view, context);
+        self.reporter().findings(&FileContext::new(view), Some(&self.program), &families, Vec::new())
     }
 
     /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
     fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 5] {
         let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
-        if is_on(&self.arrays) && is_on(&self.calls) && view.configuration().is_primary() {
+        if is_on(&self.arrays) && is_on(&self.failing_calls) && view.configuration().is_primary() {
             context.summaries.of_view(view);
         }
-        [&self.arrays, &self.calls, &self.axes, &self.arguments, &self.mpi]
+        [&self.arrays, &self.failing_calls, &self.axes, &self.calls, &self.mpi]
     }
 
     /// Runs the families that need facts from other files.
-    fn check_program(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<CheckedFamily> {
-        let file = FileContext::new(view);
-        let families = self.program_families(view, context).into_iter();
-        let enabled = families.filter(|family| self.levels.is_any_on(family.rules(), view.path()));
-        enabled.map(|family| CheckedFamily { rules: family.rules(), findings: family.check(&file) }).collect()
+    fn check_program(&self, file: &FileContext<'_>, context: &Context<'_, ()>) -> Vec<CheckedFamily> {
+        let families = self.program_families(file.view, context).into_iter();
+        let enabled = families.filter(|family| self.levels.is_any_on(family.rules(), file.view.path()));
+        enabled.map(|family| CheckedFamily { rules: family.rules(), findings: family.check(file) }).collect()
     }
 
     /// Runs the stencil checker and the families that need only one file, and reports their findings with the others.
-    fn report(&self, view: &FileView<'_>, checked: &[CheckedFamily]) -> LintOutcome {
-        let CheckOutcome { findings, verdicts } = self.check.analyse(view);
+    fn report(&self, file: &FileContext<'_>, checked: &[CheckedFamily]) -> LintOutcome {
+        let CheckOutcome { findings, verdicts } = self.check.analyse(file.view);
         let families = checked.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
-        let findings = self.reporter().findings(view, Some(&self.program), &Vec::from_iter(families), findings);
+        let findings = self.reporter().findings(file, Some(&self.program), &Vec::from_iter(families), findings);
         LintOutcome { findings, verdicts }
     }
 

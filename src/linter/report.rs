@@ -32,18 +32,18 @@ impl Reporter<'_> {
     /// without `program`, every procedure counts as reachable.
     pub fn findings(
         self,
-        view: &FileView<'_>,
+        file: &FileContext<'_>,
         program: Option<&ProgramModel>,
         families: &[&dyn Family],
         mut findings: Vec<Finding>,
     ) -> Vec<Finding> {
+        let view = file.view;
         let enabled = families.iter().copied().filter(|family| self.levels.is_any_on(family.rules(), view.path()));
         let (parallel, serial): (Vec<_>, Vec<_>) = enabled.partition(|family| family.needs_openmp());
-        let file = FileContext::new(view);
-        findings.extend(self.unsuppressed(&file, program, &serial));
+        findings.extend(self.unsuppressed(file, program, &serial));
         findings.extend(match parallel.first().and_then(|_| view.with_openmp()) {
             Some(with_openmp) => self.unsuppressed(&FileContext::new(&with_openmp), program, &parallel),
-            None => self.unsuppressed(&file, program, &parallel),
+            None => self.unsuppressed(file, program, &parallel),
         });
         self.levels.apply(&mut findings);
         let findings = flood::without_consequences(flood::distinct(findings));
@@ -59,8 +59,8 @@ impl Reporter<'_> {
         if !self.levels.is_any_on(twins::RULES, view.path()) || !may_have_twin_findings(view, statements) {
             return Vec::new();
         }
-        let mut findings =
-            findings_in_all_branches(view, &|view| self.findings(view, None, &[&twins::Twins], Vec::new()));
+        let check = |view: &FileView<'_>| self.findings(&FileContext::new(view), None, &[&twins::Twins], Vec::new());
+        let mut findings = findings_in_all_branches(view, &check);
         findings.retain(|finding| {
             let encloses = |&span: &Span| Location::from_span(view.all_texts(), span).encloses(finding.suspect());
             twins::RULES.contains(&finding.rule) && statements.iter().any(encloses)

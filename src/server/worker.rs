@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
-use camfort_lint_rules::FILE_FAMILIES;
+use camfort_lint_rules::{FILE_FAMILIES, context::FileContext};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::{Driver, InputLog, ModuleSearch, Project, ResultCache, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
@@ -248,7 +248,7 @@ impl Worker<'_> {
                     let (outcome, options) = (assist.analyse(view, context), assist.options());
                     let reporter = Reporter { rules: options.rules, levels: &options.levels };
                     AssistOutcome {
-                        findings: reporter.findings(view, None, FILE_FAMILIES, outcome.findings),
+                        findings: reporter.findings(&FileContext::new(view), None, FILE_FAMILIES, outcome.findings),
                         ..outcome
                     }
                 })

@@ -17,7 +17,6 @@ mod types;
 
 pub(crate) use call::ResolvedCall;
 pub use rules::RULES;
-pub use signature::FileSignatures;
 
 use std::cell::OnceCell;
 use std::path::Path;
@@ -26,14 +25,14 @@ use std::sync::Arc;
 use camfort_diagnostics::{Finding, Registry, Rule};
 use camfort_project::program::ProgramModel;
 use camfort_project::program::calls::FileCalls;
-use camfort_project::workspace::ResultCache;
+use camfort_project::workspace::{FileView, ResultCache};
 use serde::{Deserialize, Serialize};
 
-use crate::Family;
 use crate::context::FileContext;
 use crate::loops::swapped;
+use crate::{Family, ProgramFamily};
 use call::CallingFile;
-use signature::ProgramSignatures;
+use signature::{FileSignatures, ProgramSignatures};
 use types::FileTypes;
 
 /// The identifiers of the reasons that can lower a finding of this family.
@@ -51,11 +50,10 @@ pub struct Calls {
 struct CallFindings(Vec<Finding>);
 
 impl Calls {
-    /// Creates the family for a program, given the signatures in each configuration of each file.
-    pub fn new(program: Arc<ProgramModel>, files: &[(&Path, &FileSignatures)]) -> Self {
-        let signatures = ProgramSignatures::new(files);
-        let cache = program.cache.as_ref().map(|cache| signatures.extend_cache(cache));
-        Calls { program, signatures, cache }
+    /// Sets the model by which calls are resolved. Call this after [`ProgramFamily::solve`].
+    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+        self.cache = program.cache.as_ref().map(|cache| self.signatures.extend_cache(cache));
+        self.program = program;
     }
 
     fn findings(&self, context: &FileContext<'_>) -> Vec<Finding> {
@@ -80,6 +78,18 @@ impl Calls {
         }
         findings.extend(swapped::findings(&swaps));
         findings
+    }
+}
+
+impl ProgramFamily for Calls {
+    type Facts = FileSignatures;
+
+    fn collect(view: &FileView<'_>) -> FileSignatures {
+        FileSignatures::collect(view)
+    }
+
+    fn solve(&mut self, files: &[(&Path, &FileSignatures)]) {
+        self.signatures = ProgramSignatures::new(files);
     }
 }
 

@@ -138,7 +138,7 @@ pub struct FileSignatures(Vec<Signature>);
 
 impl FileSignatures {
     /// Extracts the signatures from one preprocessor configuration of a file.
-    pub fn collect(view: &FileView<'_>) -> Self {
+    pub(super) fn collect(view: &FileView<'_>) -> Self {
         let file = &FileContext::new(view);
         let (types, public) = (FileTypes::new(file), file.accesses().procedures.public_procedures().into_iter());
         Self(public.flat_map(|(id, ..)| Signature::of_procedure(ProcedureContext { file, id }, &types)).collect())
