@@ -6,7 +6,7 @@
 use camfort_project::program::DeclaredArrays;
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
-use camfort_syntax::{ExpressionKind, Name, NameTable, Reference, StatementId, StatementKind};
+use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -116,7 +116,7 @@ fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
     let dummies = ["comm", "rank", "ierror"];
     let mut arguments = call.arguments().enumerate();
     let (_, rank) = arguments.find(|(at, argument)| argument.dummy(*at, dummies.into_iter(), names) == Some(1))?;
-    let ExpressionKind::Reference(variable) = &rank.expression()?.kind else { return None };
+    let variable = rank.reference()?;
     Some(variable.as_name()?.name)
 }
 

@@ -253,14 +253,6 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
     found
 }
 
-/// Decodes an encoded index as an offset from a loop variable, or returns `None` for a fixed index.
-fn offset(index: i64) -> Option<i64> {
-    match DecodedIndex::decode(index) {
-        DecodedIndex::Offset(_, offset) => Some(offset),
-        DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
-    }
-}
-
 fn arrays(
     texts: &SourceTexts,
     computation: &Computation,
@@ -280,7 +272,7 @@ fn arrays(
             let access: &super::computations::ArrayAccess = access;
             let reads = access.reads.iter().map(|read| AssistedRead {
                 location: Location::from_span(texts, read.span),
-                offsets: read.offsets.iter().map(|index| index.and_then(offset)).collect(),
+                offsets: read.offsets.iter().map(|&index| DecodedIndex::decode(index?).offset()).collect(),
                 text: offsets(&access.constant_names, &read.offsets),
             });
             AssistedArray {

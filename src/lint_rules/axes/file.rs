@@ -120,10 +120,7 @@ impl<'a> AxisFile<'a> {
 
     /// Returns the source text of a part of a statement on one line.
     pub(super) fn text(&self, id: StatementId, span: Span) -> String {
-        let source = &self.tree().source;
-        let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
-        let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
-        String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
+        self.tree().excerpt(id, span)
     }
 
     /// Returns the location of a span.

@@ -343,7 +343,7 @@ impl<'t> IndexReader<'t> {
     /// variable as an index of the dimension.
     fn inquiry(&mut self, call: &Reference, span: Span) -> Option<usize> {
         let mut arguments = call.arguments();
-        let ExpressionKind::Reference(whole) = &arguments.next()?.expression()?.kind else { return None };
+        let whole = arguments.next()?.reference()?;
         whole.parts.last().filter(|last| last.lists.is_empty())?;
         let array = self.last_array(whole)?;
         let rank = self.sites.arrays[array].rank;

@@ -183,7 +183,7 @@ impl<'t> SiteReader<'t> {
             return None;
         };
         let counter = |argument: &Argument| {
-            let ExpressionKind::Reference(index) = &argument.expression()?.kind else { return None };
+            let index = argument.reference()?;
             self.0.loop_over(index.as_name()?.name)
         };
         let mut exchanged = left

@@ -70,10 +70,7 @@ impl<'t> LoopFile<'t> {
 
     /// Returns the source text of a part of a statement on one line.
     pub(super) fn text(&self, id: StatementId, span: Span) -> String {
-        let source = &self.tree.source;
-        let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
-        let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
-        String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
+        self.tree.excerpt(id, span)
     }
 
     /// Tests whether a preprocessor conditional contains the first span but not the second.

@@ -90,6 +90,11 @@ impl DecodedIndex {
         }
     }
 
+    /// Returns the offset from a loop variable, or `None` for a fixed index.
+    pub fn offset(self) -> Option<i64> {
+        if let DecodedIndex::Offset(_, offset) = self { Some(offset) } else { None }
+    }
+
     /// Returns the index for a named constant with an unknown value, ignoring letter case.
     pub fn named(name: &str) -> Self {
         // FNV-1a, whose results are the same everywhere.

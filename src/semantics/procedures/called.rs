@@ -45,7 +45,7 @@ impl<'t> EffectCollector<'t> {
 
     /// Returns the variable if an argument is a plain scalar name, as most arguments are.
     fn plain_variable(&self, argument: &Argument) -> Option<SymbolId> {
-        let ExpressionKind::Reference(reference) = &argument.expression()?.kind else { return None };
+        let reference = argument.reference()?;
         let symbol = self.resolved.symbol_at(self.id, reference.as_name()?.name)?;
         self.resolved.symbol(symbol).is_scalar_variable().then(|| canonical(self.resolved, symbol))
     }

@@ -7,7 +7,6 @@ use camfort_semantics::names::ScopeKind;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
 
-use super::code::argument_reference;
 use super::point::Point;
 use super::state::{
     DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, extent_between, from_extent,
@@ -221,7 +220,7 @@ impl<'t> SymbolicUnit<'t> {
             return;
         }
         let arguments: Vec<&Reference> =
-            part.lists.iter().flat_map(|list| &list.items).filter_map(argument_reference).collect();
+            part.lists.iter().flat_map(|list| &list.items).filter_map(Argument::reference).collect();
         let [from, to, ..] = arguments.as_slice() else { return };
         let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
         let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };

@@ -197,10 +197,7 @@ fn explain_direction(
     let specified = sets::directions(&sets.specified, dimension);
     let left = &claim.claim.computation.left;
     let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
-    let followed = |read: &RelativeRead| match DecodedIndex::decode(read.offsets[dimension]?) {
-        DecodedIndex::Offset(direction, _) => Some(direction),
-        DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
-    };
+    let followed = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).direction();
     let all = access.reads.iter().filter_map(|read| Some((read, followed(read)?)));
     let mut guilty: Vec<_> = all.clone().filter(|(_, direction)| !specified.contains(direction)).collect();
     if guilty.is_empty() {

@@ -105,10 +105,7 @@ pub(super) fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<
     let mut found = BTreeSet::new();
     for scheme in union.schemes() {
         let Some(Component::Within(set)) = scheme.components.get(dimension) else { continue };
-        found.extend(set.ranges().iter().filter_map(|&(first, _)| match DecodedIndex::decode(first) {
-            DecodedIndex::Offset(direction, _) => Some(direction),
-            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
-        }));
+        found.extend(set.ranges().iter().filter_map(|&(first, _)| DecodedIndex::decode(first).direction()));
     }
     found
 }

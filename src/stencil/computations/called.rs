@@ -220,7 +220,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, item)| {
             let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
             let dummy = summary.dummies.get(item.dummy(position, names, &self.unit.values.tree.names)?)?;
-            let ExpressionKind::Reference(reference) = &item.expression()?.kind else { return None };
+            let reference = item.reference()?;
             let is_part = reference.parts.iter().any(|part| !part.lists.is_empty());
             let key = self.unit.values.expression_context(self.position).array_key(reference)?;
             (is_part && !dummy.lower_bounds.is_empty()).then_some(key)

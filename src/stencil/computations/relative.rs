@@ -333,11 +333,7 @@ pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offs
 /// Converts a read to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
 pub fn on_paper(offsets: &Offsets) -> Offsets {
-    let plain = |code: &Option<i64>| match DecodedIndex::decode((*code)?) {
-        DecodedIndex::Offset(_, offset) => Some(offset),
-        DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
-    };
-    offsets.iter().map(plain).collect()
+    offsets.iter().map(|&code| DecodedIndex::decode(code?).offset()).collect()
 }
 
 /// Returns the names of the constants that form whole subscripts, keyed by dimension (from 0) and encoded index. If

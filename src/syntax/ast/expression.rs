@@ -267,6 +267,11 @@ impl Argument {
         }
     }
 
+    /// Returns the argument's value if it is a designator or a function reference, without parentheses around it.
+    pub fn reference(&self) -> Option<&Reference> {
+        if let ExpressionKind::Reference(reference) = &self.expression()?.kind { Some(reference) } else { None }
+    }
+
     /// Returns the index of the dummy argument that matches this actual argument: by keyword if there is one, or else
     /// by `position`. `dummies` yields the lower-case names of the dummy arguments.
     pub fn dummy<'n>(

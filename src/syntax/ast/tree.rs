@@ -51,6 +51,15 @@ pub struct Tree {
 }
 
 impl Tree {
+    /// Returns the source text of a part of a statement on one line, with single blanks. Continuation marks are dropped,
+    /// unless the statement uses a macro.
+    pub fn excerpt(&self, id: StatementId, span: Span) -> String {
+        let source = &self.source;
+        let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
+        let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
+        String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
     /// Returns the unparsed statements with their reasons, except those whose text a preprocessor generates.
     pub fn not_understood(&self) -> impl Iterator<Item = (Span, &str)> {
         self.statements.iter_enumerated().filter_map(|(id, statement)| match &statement.kind {

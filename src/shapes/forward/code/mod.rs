@@ -12,5 +12,4 @@ mod unit;
 pub use called::ProcedureCall;
 pub(super) use called::StatementCalls;
 pub(super) use mentioned::{KeyId, KeyRange};
-pub(super) use unit::argument_reference;
 pub use unit::{UnitCode, UnitParts};

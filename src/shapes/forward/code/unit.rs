@@ -261,15 +261,10 @@ impl<'t> UnitCode<'t> {
             let symbol = self.resolved.symbol_at(id, part.name.name);
             let is_unknown = symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_doubtful);
             if is_unknown && matches!(access, Access::Read | Access::Output) {
-                let arguments = part.lists.iter().flat_map(|list| &list.items).filter_map(argument_reference);
+                let arguments = part.lists.iter().flat_map(|list| &list.items).filter_map(Argument::reference);
                 found.extend(arguments.filter_map(|argument| self.key_of(id, argument)));
             }
         });
         found
     }
-}
-
-/// Returns an argument's expression, if it is a reference.
-pub(crate) fn argument_reference(argument: &Argument) -> Option<&Reference> {
-    if let ExpressionKind::Reference(reference) = &argument.expression()?.kind { Some(reference) } else { None }
 }
