@@ -86,6 +86,14 @@ pub fn as_name(expression: &Expression) -> Option<Name> {
     Some(as_reference(expression)?.as_name()?.name)
 }
 
+/// Returns the statement label that an integer literal denotes, as in `err=10`.
+pub fn as_label(expression: &Expression) -> Option<u32> {
+    let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(label), .. }) = expression.kind else {
+        return None;
+    };
+    u32::try_from(label?).ok()
+}
+
 /// Returns the last subscript list in a designator, with the index of the name that has it. For `a(i)%b(j)%c`, these
 /// are `(j)` and 1.
 pub fn last_subscripts(reference: &Reference) -> Option<(usize, &[Argument])> {

@@ -2,13 +2,13 @@
 
 use camfort_project::program::FatalArgument;
 use camfort_project::program::calls::{CallForm, CallSite, SiteArgument};
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, may_jump};
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::{
-    Argument as SyntaxArgument, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Identifier, Reference,
-    StatementId, StatementKind, string_contents,
+    Argument as SyntaxArgument, BinaryOperator, Expression, ExpressionKind, Identifier, Reference, StatementId,
+    StatementKind, string_contents,
 };
 
 use super::references::ProcedureUse;
@@ -51,7 +51,7 @@ impl<'t> Lower<'t> {
         let (id, site) = (call.statement, self.site(call.statement));
         let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
         let items: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
-        if items.iter().any(|item| matches!(item.value, ArgumentValue::AlternateReturn(_))) {
+        if may_jump(self.tree(), id) {
             return self.add(site, NodeKind::Lost);
         }
         let passed = items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));

@@ -2,6 +2,7 @@
 
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
+use camfort_syntax::forms::as_label;
 use camfort_syntax::{
     BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
     StatementId, StatementKind,
@@ -28,9 +29,7 @@ impl<'t> Control<'t> {
     }
 
     fn label(&self, keyword: &str) -> Option<u32> {
-        let ExpressionKind::Literal(literal) = &self.get(keyword)?.kind else { return None };
-        let LiteralKind::Integer(Some(label)) = literal.kind else { return None };
-        u32::try_from(label).ok()
+        as_label(self.get(keyword)?)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Uses the nesting of constructs to decide which statements of a procedure are certainly executed.
 
-use camfort_syntax::{ConstructId, StatementId, StatementKind, Tree};
+use camfort_semantics::flow::Jumps;
+use camfort_syntax::{ConstructId, StatementId, StatementKind, Tree, jump};
 
 /// Returns whether `inner` lies, at any depth, in the block that directly contains `outer`. The opening statement of a
 /// construct belongs to the block around the construct.
@@ -17,37 +18,29 @@ fn enclosing(tree: &Tree, id: StatementId) -> Option<ConstructId> {
     if construct.headers.first() == Some(&id) { construct.parent } else { Some(innermost) }
 }
 
-/// Returns `first` and the later statements of its unit that are executed whenever `first` is, unless the program stops
-/// with an error first. The list ends at the first statement that may jump.
+/// Returns `first` and the later statements of its unit that are executed whenever `first` succeeds, unless the program
+/// stops with an error first. The list ends at the first GO TO or RETURN. It omits the statements that an alternate
+/// return or a specifier such as END= may skip.
 pub(super) fn certain_from(tree: &Tree, first: StatementId) -> Vec<StatementId> {
+    use StatementKind::{Cycle, Exit, MacroStatement, Return, Stop, Unparsed};
     let Some(unit) = tree.unit_of[first] else { return Vec::new() };
-    let is_nested = enclosing(tree, first).is_some();
-    let mut certain = Vec::new();
-    for id in (first.index()..=tree.units[unit].last.index()).map(StatementId::new) {
-        if tree.unit_of[id] != Some(unit) {
-            continue;
+    let statements = (first.index()..=tree.units[unit].last.index()).map(StatementId::new);
+    let statements: Vec<StatementId> = statements.filter(|&id| tree.unit_of[id] == Some(unit)).collect();
+    let (jumps, is_nested) = (Jumps::new(tree, &statements), enclosing(tree, first).is_some());
+    let (mut certain, mut skipped_until) = (Vec::new(), first);
+    for id in statements {
+        if id >= skipped_until && is_in_block_of(tree, first, id) {
+            certain.push(id);
         }
-        let kind = &tree.statements[id].kind;
-        let is_certain = is_in_block_of(tree, first, id);
-        certain.extend(is_certain.then_some(id));
-        let leaves_loop = matches!(kind.executed(), StatementKind::Exit(_) | StatementKind::Cycle(_));
-        let may_end = matches!(kind.executed(), StatementKind::Stop { error: false, code: None, .. });
-        if may_end || may_jump(kind.executed()) || (is_nested && leaves_loop) {
+        let kind = tree.statements[id].kind.executed();
+        let may_leave =
+            if matches!(kind, Exit(_) | Cycle(_)) { is_nested } else { matches!(kind, jump!() | Return(_)) };
+        if may_leave || matches!(kind, Stop { error: false, code: None, .. } | MacroStatement(_) | Unparsed(_)) {
             break;
+        }
+        if id != first {
+            skipped_until = jumps.targets(id).fold(skipped_until, Ord::max);
         }
     }
     certain
-}
-
-fn may_jump(kind: &StatementKind) -> bool {
-    matches!(
-        kind,
-        StatementKind::Return(_)
-            | StatementKind::GoTo(_)
-            | StatementKind::ComputedGoTo(..)
-            | StatementKind::AssignedGoTo(..)
-            | StatementKind::ArithmeticIf(..)
-            | StatementKind::MacroStatement(_)
-            | StatementKind::Unparsed(_)
-    )
 }

@@ -1,14 +1,15 @@
 //! Finds the statements that only one rank executes.
 
+use std::cell::LazyCell;
 use std::ops::Range;
 
+use camfort_semantics::flow::{Jumps, own_statements};
 use camfort_syntax::BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Or};
 use camfort_syntax::StatementKind::{Case, Cycle, ElseIf, Exit, GoTo, If, IfThen, Return, SelectCase, Stop};
 use camfort_syntax::forms::{Shifted, as_reference, unparenthesised};
 use camfort_syntax::{
     CaseRange, Construct, ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator,
 };
-use rustc_hash::FxHashMap;
 
 /// Parts of the usual names for a rank, and for a flag that is true on one rank.
 const RANK_STEMS: [&str; 10] = ["rank", "root", "master", "main", "proc", "task", "node", "myid", "mype", "monitor"];
@@ -28,11 +29,10 @@ pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
 /// Visits each condition's [`selectors`], with its statement and the statements that only one rank executes if the
 /// selector is a rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
 pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
-    let statements = || tree.statements.iter_enumerated();
-    let labels = FxHashMap::from_iter(statements().filter_map(|(id, it)| Some(((tree.unit_of[id], it.label?), id))));
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other statements do not jump")]
+    let jumps = LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|own| Jumps::new(tree, own))));
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other statements may continue with the next statement")]
     let destination = |jump: StatementId| match tree.statements[jump].kind.executed() {
-        GoTo(label) => labels.get(&(tree.unit_of[jump], *label)).copied(),
+        GoTo(label) => jumps[tree.unit_of[jump]?.index()].labelled(*label),
         Return(_) | Stop { .. } => {
             tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
         }
@@ -40,7 +40,7 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             .find_map(|it| (tree.constructs[it].kind == ConstructKind::Do).then_some(tree.constructs[it].last)),
         _ => None,
     };
-    for (id, statement) in statements() {
+    for (id, statement) in tree.statements.iter_enumerated() {
         let block = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
         if let (Case { ranges, .. }, Some(block)) = (&statement.kind, block)
             && let [CaseRange::Value(_)] = ranges[..]

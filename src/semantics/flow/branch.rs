@@ -49,10 +49,8 @@ pub(super) fn choice<'t>(
     successors: &[BlockId],
 ) -> Option<BranchChoice<'t>> {
     let id = statements[position];
-    let block_of_label = |label: u32| {
-        let position = statements.iter().position(|&id| tree.statements[id].label == Some(label))?;
-        Some(control.block_of[FlowPosition::new(position)])
-    };
+    let block_of_label =
+        |label: u32| Some(control.block_of[statements.binary_search(&control.jumps.labelled(label)?).ok()?]);
     let next = control.block_of.get(position + 1).copied();
     let test = |condition, is_true: &dyn Fn(BlockId) -> bool| {
         Some(BranchChoice::Test { condition, outcomes: successors.iter().map(|&block| is_true(block)).collect() })

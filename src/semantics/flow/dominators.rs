@@ -212,6 +212,7 @@ mod tests {
             blocks: positions().map(|position| Block { first: position, last: position }).collect(),
             block_of: (0..count).map(BlockId::new).collect(),
             graph,
+            ..ControlFlow::default()
         }
     }
 

@@ -1,15 +1,15 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
 use camfort_syntax::{
-    Argument, ArgumentValue, Construct, ConstructId, ConstructKind, DoControl, ExpressionKind, IoControl, Literal,
-    LiteralKind, Name, RankCase, Statement, StatementId, StatementKind, Tree, TypeGuard, declarative,
+    Construct, ConstructId, ConstructKind, DoControl, Name, RankCase, Statement, StatementId, StatementKind, Tree,
+    TypeGuard, declarative,
 };
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
 use petgraph::graph::{DiGraph, NodeIndex};
-use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
+use super::jumps::Jumps;
 use super::loops::LoopNest;
 use super::position::FlowPosition;
 use super::statement::ends_program;
@@ -39,6 +39,8 @@ pub struct ControlFlow {
     pub graph: DiGraph<(), ()>,
     /// The basic block that contains the statement at each position.
     pub block_of: IndexVec<FlowPosition, BlockId>,
+    /// The jumps to labels, each of which is also an edge of the graph.
+    pub jumps: Jumps,
 }
 
 impl ControlFlow {
@@ -110,7 +112,8 @@ pub(super) fn control_flow(
     statements: &IndexSlice<FlowPosition, [StatementId]>,
     loops: &LoopNest,
 ) -> ControlFlow {
-    let successors = Successors::new(tree, resolved, statements).all();
+    let jumps = Jumps::new(tree, statements.as_raw_slice());
+    let successors = Successors { tree, resolved, statements, jumps: &jumps }.all();
     let count = statements.len();
     let mut leader: IndexVec<FlowPosition, bool> = index_vec![false; count];
     if let Some(first) = leader.first_mut() {
@@ -130,7 +133,7 @@ pub(super) fn control_flow(
             leader[position + 1] = true;
         }
     }
-    let mut flow = ControlFlow { block_of: index_vec![BlockId::default(); count], ..ControlFlow::default() };
+    let mut flow = ControlFlow { block_of: index_vec![BlockId::default(); count], jumps, ..ControlFlow::default() };
     for position in statements.indices() {
         match flow.blocks.last_mut() {
             Some(block) if !leader[position] => block.last = position,
@@ -165,28 +168,10 @@ struct Successors<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     statements: &'t IndexSlice<FlowPosition, [StatementId]>,
-    /// Position of each labelled statement.
-    labels: FxHashMap<u32, FlowPosition>,
-    /// The labels in ASSIGN statements. An assigned GO TO without a label list may jump to any of them.
-    assigned: Vec<u32>,
+    jumps: &'t Jumps,
 }
 
-impl<'t> Successors<'t> {
-    fn new(tree: &'t Tree, resolved: &'t Resolved, statements: &'t IndexSlice<FlowPosition, [StatementId]>) -> Self {
-        let mut labels = FxHashMap::default();
-        let mut assigned = Vec::new();
-        for (position, &id) in statements.iter_enumerated() {
-            let statement = &tree.statements[id];
-            if let Some(label) = statement.label {
-                labels.entry(label).or_insert(position);
-            }
-            if let StatementKind::Assign(label, _) = statement.kind {
-                assigned.push(label);
-            }
-        }
-        Successors { tree, resolved, statements, labels, assigned }
-    }
-
+impl Successors<'_> {
     fn all(&self) -> IndexVec<FlowPosition, NextPositions> {
         self.statements.indices().map(|position| self.next_positions(position)).collect()
     }
@@ -310,23 +295,14 @@ impl<'t> Successors<'t> {
     /// Returns the successors of an action statement.
     fn action(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
         use StatementKind as Kind;
+        let jump_targets = || self.jumps.targets(id).map(|target| self.position(target));
         match kind {
             Kind::If { action, .. } => {
                 let mut targets = self.action(position, id, &action.kind);
                 targets.extend(self.following(position, id));
                 targets
             }
-            Kind::GoTo(label) => self.label(*label).into_iter().collect(),
-            Kind::ComputedGoTo(labels, _) => {
-                let mut targets: NextPositions = labels.iter().filter_map(|&label| self.label(label)).collect();
-                targets.extend(self.following(position, id));
-                targets
-            }
-            Kind::AssignedGoTo(_, labels) => {
-                let labels = if labels.is_empty() { &self.assigned } else { labels };
-                labels.iter().filter_map(|&label| self.label(label)).collect()
-            }
-            Kind::ArithmeticIf(_, labels) => labels.iter().filter_map(|&label| self.label(label)).collect(),
+            Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => jump_targets().collect(),
             Kind::Return(_) | StatementKind::Stop { .. } => NextPositions::new(),
             Kind::Cycle(name) => match self.enclosing_loop(id, name.map(|name| name.name)) {
                 Some(construct) => self.loop_again(construct),
@@ -337,18 +313,8 @@ impl<'t> Successors<'t> {
                 None => self.following(position, id),
             },
             Kind::Call { .. } if ends_program(self.tree, self.resolved, id, kind) => NextPositions::new(),
-            Kind::Call { procedure } => {
-                let lists = procedure.parts.iter().flat_map(|part| &part.lists);
-                let returns = lists.flat_map(|list| &list.items).filter_map(alternate_return);
-                let mut targets: NextPositions = returns.filter_map(|label| self.label(label)).collect();
-                targets.extend(self.following(position, id));
-                targets
-            }
-            Kind::InputOutput(transfer) => {
-                let labels = transfer.control.iter().filter_map(|control| self.branch_label(control));
-                let mut targets: NextPositions = labels.filter_map(|label| self.label(label)).collect();
-                targets.extend(self.following(position, id));
-                targets
+            Kind::ComputedGoTo(..) | Kind::Call { .. } | Kind::InputOutput(_) => {
+                jump_targets().chain(self.following(position, id)).collect()
             }
             // An unparsed statement falls through, or it would make all following code unreachable.
             Kind::Unparsed(_)
@@ -386,20 +352,6 @@ impl<'t> Successors<'t> {
             // Not executed.
             declarative!() | Kind::CrayPointer(_) => self.following(position, id),
         }
-    }
-
-    /// Returns the label in an `err=`, `end=` or `eor=` specifier of an I/O statement.
-    fn branch_label(&self, control: &IoControl) -> Option<u32> {
-        let keyword = self.tree.names.text(control.keyword?.name);
-        let value = control.value.as_ref().filter(|_| matches!(keyword, "err" | "end" | "eor"))?;
-        let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(label), .. }) = &value.kind else {
-            return None;
-        };
-        u32::try_from((*label)?).ok()
-    }
-
-    fn label(&self, label: u32) -> Option<FlowPosition> {
-        self.labels.get(&label).copied()
     }
 
     /// Returns the successor of an ordinary statement. If the statement ends a labelled DO, even as `10 END IF`, the
@@ -481,10 +433,6 @@ impl<'t> Successors<'t> {
         let header = *self.tree.constructs[construct].headers.first()?;
         self.tree.statements[header].construct_name.map(|name| name.name)
     }
-}
-
-fn alternate_return(argument: &Argument) -> Option<u32> {
-    if let ArgumentValue::AlternateReturn(label) = argument.value { Some(label) } else { None }
 }
 
 /// Returns whether a statement is one of a construct's headers, such as IF or ELSE.

@@ -13,7 +13,6 @@ use camfort_syntax::{
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexAtom, IndexSelection, combined};
-use super::jump::jumps;
 
 impl ValueContext<'_> {
     /// Returns the kind of condition (none, a test of a loop counter, or a test of data) under which execution passes
@@ -30,7 +29,8 @@ impl ValueContext<'_> {
             selection = selection.max(self.branch(construct, id));
             around = of.parent;
         }
-        let jumps = self.memo.jumps.get_or_init(|| jumps(self.tree, self.flow));
+        // Old code uses conditional forward jumps in place of IF blocks.
+        let jumps = self.flow.control.jumps.all();
         let over = jumps.iter().filter(|jump| jump.from < id && id < jump.to && jump.to <= used);
         over.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
     }

@@ -1,6 +1,6 @@
 //! A cache of the computed values of a unit's scalars.
 
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
@@ -9,7 +9,6 @@ use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::index::{Index, IndexSum};
-use super::jump::Jump;
 
 /// A position and the scalar that is queried there.
 type ScalarAtPosition = (FlowPosition, SymbolId);
@@ -29,8 +28,6 @@ pub struct ScalarMemo {
     /// For a conditional assignment, the last statement up to which it has certainly been executed in every iteration
     /// after the first.
     pub(super) executed_until: RefCell<FxHashMap<FlowPosition, Option<StatementId>>>,
-    /// The conditional jumps forward.
-    pub(super) jumps: OnceCell<Vec<Jump>>,
     /// The number of queries for scalar values so far.
     pub(super) asked: Cell<usize>,
     /// The subqueries of the current query that were abandoned before they had a result.

@@ -23,7 +23,6 @@ mod context;
 mod distance;
 mod evaluator;
 mod index;
-mod jump;
 mod later_iterations;
 mod memo;
 mod opaque;

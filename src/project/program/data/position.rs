@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use camfort_semantics::flow::may_jump;
 use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
@@ -64,14 +65,9 @@ impl<'t> ControlPositions<'t> {
             if statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_)) {
                 jump_ranges.entry(unit).or_insert(id.raw()..id.raw());
             }
-            let is_jump = matches!(
-                statement.kind.executed(),
-                StatementKind::GoTo(_)
-                    | StatementKind::ComputedGoTo(..)
-                    | StatementKind::AssignedGoTo(..)
-                    | StatementKind::ArithmeticIf(..)
-            );
-            if is_jump && let Some(range) = jump_ranges.get_mut(&unit) {
+            if may_jump(tree, id)
+                && let Some(range) = jump_ranges.get_mut(&unit)
+            {
                 range.end = id.raw() + 1;
             }
         }

@@ -14,6 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{PlacedEffects, is_definable};
 use crate::flow::ImplicitEffect;
+use crate::flow::may_jump;
 use crate::names::{
     BaseType, OperandTypes, OperatorName, Resolved, ScopeId, ScopeKind, SpecificProcedure, Specifics, SymbolKind,
     SymbolType, TypeId,
@@ -77,8 +78,9 @@ impl<'t> CallFinder<'t> {
                 let is_block = matches!(resolved.scope_kind(variable.scope), ScopeKind::Block(_));
                 let may_leave = |id: &StatementId| {
                     let kind = tree.statements[*id].kind.executed();
+                    let may_leave_block = is_block && (matches!(kind, jump!()) || may_jump(tree, *id));
                     tree.unit_of[*id] == tree.unit_of[first]
-                        && (matches!(kind, StatementKind::Return(_)) || is_block && matches!(kind, jump!()))
+                        && (matches!(kind, StatementKind::Return(_)) || may_leave_block)
                 };
                 found.extend((first.index()..last.index()).map(StatementId::new).filter(may_leave).chain([last]));
             }

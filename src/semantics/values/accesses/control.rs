@@ -4,13 +4,13 @@ use std::ops::RangeInclusive;
 
 use camfort_math::symbolic::{Condition, Term};
 use camfort_source::limits;
-use camfort_syntax::{ArgumentValue, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree};
+use camfort_syntax::StatementId;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::model::{AccessLoop, AccessLoopId, LoopCounter, ValueOrigin};
 use super::values::{ChangeMark, ChangedStorage, KnownValue, ScalarState};
-use crate::flow::EarlyExits;
+use crate::flow::{EarlyExits, Jumps};
 use crate::names::SymbolId;
 
 /// The maximum number of comparisons in a guard (a path condition). A larger guard is replaced by an unknown condition.
@@ -246,64 +246,27 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 }
 
-/// The labels of a unit and the jumps that go backward.
-pub(super) struct UnitLabels {
-    statements: FxHashMap<u32, StatementId>,
+/// The jumps of a unit that repeat statements.
+#[derive(Default)]
+pub(super) struct BackwardJumps {
     /// The statements that a jump may reach from a later statement, in order.
-    pub backward_targets: Vec<StatementId>,
+    pub targets: Vec<StatementId>,
     /// The disjoint ranges of statements that those jumps repeat, in order.
     pub cycles: Vec<RangeInclusive<StatementId>>,
 }
 
-impl UnitLabels {
-    /// Finds the labels and the backward jumps among the statements of a unit.
-    pub(super) fn new(tree: &Tree, own: &[StatementId]) -> Self {
-        let statements = own.iter().filter_map(|&id| Some((tree.statements[id].label?, id))).collect();
-        let mut labels = UnitLabels { statements, backward_targets: Vec::new(), cycles: Vec::new() };
-        for &id in if labels.statements.is_empty() { &[] } else { own } {
-            for target in labels.targets(tree, tree.statements[id].kind.executed()) {
-                if target > id {
-                    continue;
-                }
-                labels.backward_targets.push(target);
-                let mut first = target;
-                while let Some(overlapped) = labels.cycles.pop_if(|cycle| *cycle.end() >= first) {
-                    first = first.min(*overlapped.start());
-                }
-                labels.cycles.push(first..=id);
+impl BackwardJumps {
+    pub(super) fn new(jumps: &Jumps) -> Self {
+        let mut backward = BackwardJumps::default();
+        for jump in jumps.all().iter().filter(|jump| jump.to <= jump.from) {
+            backward.targets.push(jump.to);
+            let mut first = jump.to;
+            while let Some(overlapped) = backward.cycles.pop_if(|cycle| *cycle.end() >= first) {
+                first = first.min(*overlapped.start());
             }
+            backward.cycles.push(first..=jump.from);
         }
-        labels.backward_targets.sort_unstable();
-        labels
-    }
-
-    /// Returns the labelled statements to which a statement may jump, in order.
-    #[allow(clippy::wildcard_enum_match_arm, reason = "the language gains no new statements that refer to labels")]
-    pub(super) fn targets(&self, tree: &Tree, kind: &StatementKind) -> Vec<StatementId> {
-        let labels: Vec<u32> = match kind {
-            StatementKind::GoTo(label) => vec![*label],
-            StatementKind::AssignedGoTo(_, labels) if labels.is_empty() => self.statements.keys().copied().collect(),
-            StatementKind::ComputedGoTo(labels, _) | StatementKind::AssignedGoTo(_, labels) => labels.clone(),
-            StatementKind::ArithmeticIf(_, labels) => labels.to_vec(),
-            StatementKind::Call { procedure } => procedure
-                .arguments()
-                .filter_map(
-                    |one| if let ArgumentValue::AlternateReturn(label) = one.value { Some(label) } else { None },
-                )
-                .collect(),
-            StatementKind::InputOutput(transfer) => (transfer.control.iter())
-                .filter_map(|control| {
-                    let is_branch = matches!(tree.names.text(control.keyword?.name), "err" | "end" | "eor");
-                    let ExpressionKind::Literal(literal) = &control.value.as_ref()?.kind else { return None };
-                    let LiteralKind::Integer(label) = literal.kind else { return None };
-                    u32::try_from(label?).ok().filter(|_| is_branch)
-                })
-                .collect(),
-            _ => return Vec::new(),
-        };
-        let mut targets: Vec<_> = labels.iter().filter_map(|label| self.statements.get(label).copied()).collect();
-        targets.sort_unstable();
-        targets.dedup();
-        targets
+        backward.targets.sort_unstable();
+        backward
     }
 }

@@ -10,12 +10,12 @@ use camfort_syntax::{
 use oxc_index::IndexSlice;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::control::{ControlState, CounterStart, UnitLabels};
+use super::control::{BackwardJumps, ControlState, CounterStart};
 use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
 use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
-use crate::flow::{ImplicitEffect, canonical, do_loop_exits, ends_program, loops_and_control};
+use crate::flow::{ImplicitEffect, Jumps, canonical, do_loop_exits, ends_program, loops_and_control};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
 
@@ -45,7 +45,8 @@ pub(super) fn walk<'t>(
         procedures,
         uses,
         change_counts,
-        labels: UnitLabels::new(tree, statements),
+        jumps: &graph.jumps,
+        backward: BackwardJumps::new(&graph.jumps),
         control: ControlState::new(ScalarState::new(procedures, unit, changed_inside, constants), exits),
         recorder: AccessRecorder::new(tree, resolved),
         cases: FxHashMap::default(),
@@ -61,7 +62,7 @@ pub(super) fn walk<'t>(
         }
         walker.statement(id);
     }
-    let AccessWalker { labels, control, recorder, possible_stops, has_entry, points, .. } = walker;
+    let AccessWalker { backward, control, recorder, possible_stops, has_entry, points, .. } = walker;
     let unit = UnitAccesses {
         accesses: recorder.accesses,
         loops: control.loops,
@@ -69,7 +70,7 @@ pub(super) fn walk<'t>(
         escaped: uses.escaped.clone(),
         read_by_declarations: uses.read_by_declarations.clone(),
         reallocations: reallocations(procedures, unit),
-        cycles: labels.cycles,
+        cycles: backward.cycles,
         possible_stops,
         has_entry,
         values: control.scalars.values,
@@ -94,7 +95,8 @@ struct AccessWalker<'a, 't> {
     uses: &'a UnitUses<'t>,
     /// For each variable, the number of references that may change it.
     change_counts: FxHashMap<SymbolId, u32>,
-    labels: UnitLabels,
+    jumps: &'a Jumps,
+    backward: BackwardJumps,
     control: ControlState<'a, 't>,
     recorder: AccessRecorder<'t>,
     /// The condition of each CASE statement that has not been reached yet.
@@ -113,7 +115,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             self.control.close();
         }
         self.control.arrive(id);
-        if self.labels.backward_targets.binary_search(&id).is_ok() {
+        if self.backward.targets.binary_search(&id).is_ok() {
             self.begin_repetition(id);
         }
         let implicit: Vec<_> = self.procedures.implicit_effects(id..=id).iter().map(|(_, it)| it.variable()).collect();
@@ -166,7 +168,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     /// Prepares for a statement that is the target of a backward jump, by forgetting the values that the repeated
     /// statements may change.
     fn begin_repetition(&mut self, id: StatementId) {
-        let Some(cycle) = self.labels.cycles.iter().find(|cycle| cycle.contains(&id)).cloned() else { return };
+        let Some(cycle) = self.backward.cycles.iter().find(|cycle| cycle.contains(&id)).cloned() else { return };
         // Every pass comes through the first statement, unless another jump leads into the cycle.
         if *cycle.start() != id || self.control.is_entered(&cycle) {
             self.control.guard = self.control.scalars.unknown_condition();
@@ -219,13 +221,13 @@ impl<'a, 't> AccessWalker<'a, 't> {
                 self.perform(id, uses);
                 self.control.jump(id, None);
             }
-            Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => self.branch(id, kind, uses, false),
-            Kind::ComputedGoTo(..) | Kind::Call { .. } => self.branch(id, kind, uses, true),
+            Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => self.branch(id, uses, false),
+            Kind::ComputedGoTo(..) | Kind::Call { .. } => self.branch(id, uses, true),
             Kind::InputOutput(_) => {
                 // An input item may be a subscript of a later one.
                 let changed = self.changes(uses, id..=id);
                 self.control.scalars.forget(&changed);
-                self.branch(id, kind, uses, true);
+                self.branch(id, uses, true);
             }
             Kind::PointerAssignment { .. }
             | Kind::Allocate { .. }
@@ -439,9 +441,9 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     /// Executes a statement that may jump to labels, or may also continue with the next statement.
-    fn branch(&mut self, id: StatementId, kind: &'t StatementKind, uses: &[VariableUse<'t>], may_continue: bool) {
+    fn branch(&mut self, id: StatementId, uses: &[VariableUse<'t>], may_continue: bool) {
         self.perform(id, uses);
-        let targets = self.labels.targets(self.tree, kind);
+        let targets: Vec<StatementId> = self.jumps.targets(id).collect();
         for (index, &target) in targets.iter().enumerate() {
             if !may_continue && index + 1 == targets.len() {
                 return self.control.jump(id, Some(target));

@@ -1,10 +1,10 @@
 //! The integers to which every iteration of a loop adds a constant.
 
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, may_jump};
 use camfort_semantics::sums;
 use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_syntax::forms::as_name;
-use camfort_syntax::{StatementId, StatementKind, declarative};
+use camfort_syntax::{StatementId, StatementKind, Tree};
 
 use super::unit::UnitCode;
 use crate::forward::region::LoopRegion;
@@ -22,8 +22,7 @@ impl UnitCode<'_> {
                 steps.extend(self.increment(id).map(|(key, step)| (key, position, step)));
             }
         }
-        // An iteration may skip the statements after a jump.
-        if steps.is_empty() || body().any(|position| may_jump(&tree.statements[flow.statements[position]].kind)) {
+        if steps.is_empty() || body().any(|position| may_skip_statements(tree, flow.statements[position])) {
             return Vec::new();
         }
         let mut found: Vec<(ArrayKey, i64)> = Vec::new();
@@ -59,51 +58,7 @@ impl UnitCode<'_> {
 }
 
 /// Returns whether a statement may transfer control to a later statement of its loop, or to the next iteration.
-fn may_jump(kind: &StatementKind) -> bool {
-    match kind.executed() {
-        StatementKind::InputOutput(transfer) => transfer.control.iter().any(|control| control.keyword.is_some()),
-        StatementKind::Call { procedure } => procedure.arguments().any(|argument| argument.expression().is_none()),
-        StatementKind::Cycle(_)
-        | StatementKind::GoTo(_)
-        | StatementKind::ComputedGoTo(..)
-        | StatementKind::AssignedGoTo(..)
-        | StatementKind::ArithmeticIf(..)
-        | StatementKind::Unparsed(_)
-        | StatementKind::MacroStatement(_) => true,
-        StatementKind::End { .. }
-        | StatementKind::CrayPointer(_)
-        | StatementKind::Assignment { .. }
-        | StatementKind::PointerAssignment { .. }
-        | StatementKind::Allocate { .. }
-        | StatementKind::Deallocate { .. }
-        | StatementKind::Nullify(_)
-        | StatementKind::Assign(..)
-        | StatementKind::Continue
-        | StatementKind::Exit(_)
-        | StatementKind::Return(_)
-        | StatementKind::Stop { .. }
-        | StatementKind::Pause(_)
-        | StatementKind::ImageControl { .. }
-        | StatementKind::If { .. }
-        | StatementKind::IfThen(_)
-        | StatementKind::ElseIf(..)
-        | StatementKind::Else(_)
-        | StatementKind::Do { .. }
-        | StatementKind::SelectCase(_)
-        | StatementKind::Case { .. }
-        | StatementKind::SelectType(_)
-        | StatementKind::TypeGuard(..)
-        | StatementKind::SelectRank(_)
-        | StatementKind::RankCase(..)
-        | StatementKind::Where { .. }
-        | StatementKind::WhereConstruct(_)
-        | StatementKind::ElseWhere(..)
-        | StatementKind::Forall { .. }
-        | StatementKind::ForallConstruct(_)
-        | StatementKind::Associate(_)
-        | StatementKind::Block
-        | StatementKind::Critical(_)
-        | StatementKind::ChangeTeam { .. }
-        | declarative!() => false,
-    }
+fn may_skip_statements(tree: &Tree, id: StatementId) -> bool {
+    use StatementKind::{Cycle, MacroStatement, Unparsed};
+    may_jump(tree, id) || matches!(tree.statements[id].kind.executed(), Cycle(_) | MacroStatement(_) | Unparsed(_))
 }
