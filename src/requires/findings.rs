@@ -11,7 +11,7 @@ use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements,
 
 /// Returns the findings of a unit.
 pub(super) fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &FailureOptions) -> Vec<Finding> {
-    let is_fatal = options.fatal.iter().any(|fatal| fatal.name == outcome.procedure.name);
+    let is_fatal = options.fatal_procedure(&outcome.procedure.name).is_some();
     let mut findings = if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) };
     findings.extend(undocumented(tree, unit, outcome));
     findings

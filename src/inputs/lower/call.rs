@@ -1,14 +1,12 @@
 //! Lowers a CALL: its callee, its arguments, and the variables that it may change.
 
-use camfort_project::program::FatalArgument;
 use camfort_project::program::calls::{CallForm, CallSite, SiteArgument};
+use camfort_project::program::{FatalArgument, FatalValue, Termination};
 use camfort_semantics::flow::{FlowPosition, may_jump};
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
-use camfort_source::Span;
 use camfort_syntax::{
-    Argument as SyntaxArgument, BinaryOperator, Expression, ExpressionKind, Identifier, Reference, StatementId,
-    StatementKind, string_contents,
+    Argument as SyntaxArgument, BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind,
 };
 
 use super::references::ProcedureUse;
@@ -57,7 +55,7 @@ impl<'t> Lower<'t> {
         let passed = items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
         let texts: Vec<String> = passed.filter_map(|item| self.message_text(item.expression()?)).collect();
         let message = texts.join(": ");
-        let fatal = self.failures.fatal.iter().find(|fatal| fatal.name == call.name);
+        let fatal = self.failures.fatal_procedure(call.name);
         let only_if = match fatal.map(|fatal| &fatal.only_if) {
             Some(None) => return self.add(site, NodeKind::Fail(message)),
             Some(Some(only_if)) => self.fatal_argument(call, only_if),
@@ -123,13 +121,13 @@ impl<'t> Lower<'t> {
                     .filter_map(SiteArgument::reference)
                     .fold(next, |next, it| self.reallocate(id, it, next))
             }
-            "abort" | "mpi_abort" => self.add(self.site(id), NodeKind::Fail(message.to_owned())),
-            // The error handler of LAPACK, unless its body is among the files.
-            "xerbla" if !self.calls.externals().is_defined(call.name) => {
-                self.add(self.site(id), NodeKind::Fail(message.to_owned()))
-            }
-            "exit" => self.stop(id, false, expression(0)),
-            _ => return None,
+            name => match Termination::from_name(name)? {
+                Termination::Exit => self.stop(id, false, expression(0)),
+                Termination::ReplaceableHandler if self.calls.externals().is_defined(name) => return None,
+                Termination::Abort | Termination::LibraryAbort | Termination::ReplaceableHandler => {
+                    self.add(self.site(id), NodeKind::Fail(message.to_owned()))
+                }
+            },
         })
     }
 
@@ -261,22 +259,16 @@ impl<'t> Lower<'t> {
     fn fatal_argument(&mut self, call: &CallSite<'t>, only_if: &FatalArgument) -> Option<DataExpression> {
         let id = call.statement;
         let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);
-        let position = dummies.iter().position(|dummy| dummy.name == only_if.argument);
-        let is_meant = |(at, item): &(usize, &SyntaxArgument)| match item.keyword {
-            Some(keyword) => self.text(keyword.name) == only_if.argument,
-            None => position.is_some() && position == call.positions()[*at] || only_if.argument.parse() == Ok(*at + 1),
+        let dummy = dummies.iter().position(|dummy| dummy.name == only_if.argument);
+        let position = dummy.and_then(|dummy| call.positions().iter().position(|&other| other == Some(dummy)));
+        let (actual, value) = only_if.comparison(&self.tree().names, call.reference?, position)?;
+        let actual = self.lowering.expression(id, actual);
+        let value = match value {
+            FatalValue::Integer(value) => DataExpression::integer(value),
+            FatalValue::Text(text) => DataExpression::Constant(Value::text(text.as_bytes())),
+            FatalValue::Constant(name) => self.lowering.reference(id, &name),
         };
-        let given = call.reference?.arguments().enumerate().find(is_meant)?.1.expression()?;
-        let given = self.lowering.expression(id, given);
-        let value = match (only_if.value.parse::<i64>(), string_contents(&only_if.value).map(String::into_bytes)) {
-            (Ok(value), _) => DataExpression::integer(value),
-            (_, Some(text)) => DataExpression::Constant(Value::text(&text)),
-            _ => {
-                let name = self.tree().names.get(&only_if.value)?;
-                self.lowering.reference(id, &Reference::of_name(Identifier { name, span: Span::default() }))
-            }
-        };
-        Some(DataExpression::binary(DataOperator::Equal, given, value))
+        Some(DataExpression::binary(DataOperator::Equal, actual, value))
     }
 
     fn argument(&mut self, id: StatementId, value: Option<&Expression>) -> ActualArgument {

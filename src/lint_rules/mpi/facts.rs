@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
 
 use camfort_diagnostics::Location;
-use camfort_project::program::{InitialValues, variable_name};
+use camfort_project::program::{InitialValues, is_named_like_stop, variable_name};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
@@ -25,8 +25,6 @@ use super::ranks::{is_named_like_rank, selectors, walk_guards};
 
 /// The maximum number of statements in a construct whose condition is traced to the variables that it sets.
 const MAX_CONTROLLED: usize = 24;
-/// Parts of the usual names for a procedure that stops the program.
-const STOP_STEMS: [&str; 5] = ["abort", "endrun", "stop", "fatal", "error"];
 /// The procedure that gives the rank. A flag that only one rank sets [holds](Role::Holds) its key.
 pub(super) const RANK_INQUIRY: &str = "mpi_comm_rank";
 
@@ -351,7 +349,7 @@ impl FactReader<'_> {
             };
             targets.push(local(variable)?);
         }
-        let stops = |name| STOP_STEMS.iter().any(|stem| tree.names.text(name).contains(stem));
+        let stops = |name| is_named_like_stop(tree.names.text(name));
         let mut controlled = (first.index()..=last.index()).map(StatementId::new).filter(|&id| !self.root_only[id]);
         for id in controlled.by_ref().take(MAX_CONTROLLED) {
             match tree.statements[id].kind.executed() {

@@ -1,4 +1,60 @@
-//! The options that define which statements are failures.
+//! The calls that end the program: those of well-known procedures, of the procedures that the configuration lists as
+//! fatal, and of procedures whose names suggest it.
+//!
+//! The language's own ways to end a program are in `camfort_semantics`: see [`ends_program`], and
+//! [`StopReport`](camfort_semantics::procedures::StopReport) for the message that makes a plain STOP a failure.
+
+use camfort_semantics::flow::ends_program;
+use camfort_semantics::names::Resolved;
+use camfort_source::Span;
+use camfort_syntax::{
+    Argument, Expression, Identifier, NameTable, Reference, StatementId, StatementKind, Tree, string_contents,
+};
+
+/// The way in which a well-known subroutine ends the program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Termination {
+    /// The intrinsic EXIT, which is a failure if its argument is present and not 0.
+    Exit,
+    /// The intrinsic ABORT, which is always a failure.
+    Abort,
+    /// A library procedure that is always a failure.
+    LibraryAbort,
+    /// A library's error handler. It is a failure by default, but programs may replace it at link time.
+    ReplaceableHandler,
+}
+
+impl Termination {
+    /// Classifies a subroutine by its lower-case name alone. The program may have its own procedure of that name.
+    pub fn from_name(name: &str) -> Option<Self> {
+        match name {
+            "exit" => Some(Termination::Exit),
+            "abort" => Some(Termination::Abort),
+            "mpi_abort" => Some(Termination::LibraryAbort),
+            "xerbla" => Some(Termination::ReplaceableHandler),
+            _ => None,
+        }
+    }
+
+    /// Classifies the CALL in a statement or its action. EXIT and ABORT count only if they are the intrinsics.
+    pub fn from_call(tree: &Tree, resolved: &Resolved, id: StatementId) -> Option<Self> {
+        let kind = tree.statements[id].kind.executed();
+        let StatementKind::Call { procedure } = kind else { return None };
+        let termination = Termination::from_name(tree.names.text(procedure.parts.last()?.name.name))?;
+        let is_library = matches!(termination, Termination::LibraryAbort | Termination::ReplaceableHandler);
+        (is_library || ends_program(tree, resolved, id, kind)).then_some(termination)
+    }
+}
+
+/// Returns whether a procedure's lower-case name suggests that any STOP in the procedure is a failure.
+pub fn is_named_like_abort(name: &str) -> bool {
+    ["abort", "fatal"].iter().any(|stem| name.contains(stem))
+}
+
+/// Returns whether a procedure's lower-case name suggests that it may end the program, normally or with a failure.
+pub fn is_named_like_stop(name: &str) -> bool {
+    is_named_like_abort(name) || ["endrun", "stop", "error"].iter().any(|stem| name.contains(stem))
+}
 
 /// The options that make additional statements count as failures.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -7,6 +63,13 @@ pub struct FailureOptions {
     pub fatal: Vec<FatalProcedure>,
     /// Whether every STOP with a message is a failure.
     pub stop_text: bool,
+}
+
+impl FailureOptions {
+    /// Returns the entry of `fatal` for a lower-case procedure name.
+    pub fn fatal_procedure(&self, name: &str) -> Option<&FatalProcedure> {
+        self.fatal.iter().find(|fatal| fatal.name == name)
+    }
 }
 
 /// A procedure that ends the program.
@@ -25,6 +88,43 @@ pub struct FatalArgument {
     pub argument: String,
     /// A literal or the name of a constant.
     pub value: String,
+}
+
+/// The parsed value of a [`FatalArgument`].
+#[derive(Debug)]
+pub enum FatalValue {
+    /// An integer literal, which may have a sign.
+    Integer(i64),
+    /// The contents of a character literal.
+    Text(String),
+    /// A named constant, to be looked up in the scope of the call.
+    Constant(Reference),
+}
+
+impl FatalArgument {
+    /// Returns the actual argument that decides whether a call is fatal, and the value that makes it so. `position` is
+    /// the index at which the call would pass the dummy argument without a keyword, if the callee's interface is known.
+    pub fn comparison<'c>(
+        &self,
+        names: &NameTable,
+        call: &'c Reference,
+        position: Option<usize>,
+    ) -> Option<(&'c Expression, FatalValue)> {
+        let is_selected = |&(index, actual): &(usize, &Argument)| match actual.keyword {
+            Some(keyword) => names.text(keyword.name) == self.argument,
+            None => position == Some(index) || self.argument.parse() == Ok(index + 1),
+        };
+        let (_, actual) = call.arguments().enumerate().find(is_selected)?;
+        let value = if let Ok(integer) = self.value.parse() {
+            FatalValue::Integer(integer)
+        } else if let Some(text) = string_contents(&self.value) {
+            FatalValue::Text(text)
+        } else {
+            let name = Identifier { name: names.get(&self.value)?, span: Span::default() };
+            FatalValue::Constant(Reference::of_name(name))
+        };
+        Some((actual.expression()?, value))
+    }
 }
 
 impl FatalProcedure {

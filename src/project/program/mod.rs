@@ -22,7 +22,9 @@ mod scan;
 pub use collector::{Collected, Collector};
 pub use declared_arrays::DeclaredArrays;
 pub use effects::{CallChanges, ProgramEffects};
-pub use failures::{FailureOptions, FatalArgument, FatalProcedure};
+pub use failures::{
+    FailureOptions, FatalArgument, FatalProcedure, FatalValue, Termination, is_named_like_abort, is_named_like_stop,
+};
 pub use initial_values::InitialValues;
 pub use model::{FileModel, ProgramModel};
 pub use scan::{data_values, variable_name};

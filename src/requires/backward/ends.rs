@@ -1,8 +1,8 @@
 //! Finds where a unit ends the program normally. The code after such a point is unreachable, in the callers too.
 
+use camfort_project::program::Termination;
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::names::SymbolKind;
-use camfort_syntax::{Reference, StatementId, StatementKind};
+use camfort_syntax::StatementKind;
 
 use super::build;
 use super::connect::{all, any, not};
@@ -39,21 +39,13 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
         }
         if let StatementKind::Stop { error: false, .. } = kind.executed() {
             add(is_in_action, passes(), None);
-        } else if matches!(kind.executed(), StatementKind::Call { procedure } if is_exit(unit, id, procedure)) {
+        } else if Termination::from_call(unit.tree, unit.resolved, id) == Some(Termination::Exit) {
             add(is_in_action, passes(), Some(build::logical(true)));
         } else if let Some(passes) = unit.changes.subroutine(id).and_then(|callee| of_callee(unit, callee)) {
             add(is_in_action, passes.clone(), Some(not(&passes)));
         }
     }
     found
-}
-
-/// Returns whether a call invokes the intrinsic subroutine EXIT.
-pub(super) fn is_exit(unit: &BackwardUnit<'_>, id: StatementId, procedure: &Reference) -> bool {
-    let [part] = procedure.parts.as_slice() else { return false };
-    let symbol = unit.resolved.symbol_at(id, part.name.name);
-    unit.tree.names.text(part.name.name) == "exit"
-        && symbol.is_some_and(|symbol| matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
 }
 
 /// Returns the condition under which a callee does not end the program, or `None` if the callee never ends the program.

@@ -1,11 +1,10 @@
 //! Recognises procedures whose purpose is to check, report and stop. A STOP in such a procedure is intended.
 
-use camfort_semantics::flow::{BlockId, FlowPosition};
+use camfort_semantics::flow::{BlockId, FlowPosition, ends_program};
 use camfort_syntax::{Intent, StatementId, StatementKind, UnitKind};
 
 use super::build;
 use super::designator::base;
-use super::ends::is_exit;
 use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
 use super::procedure::ProcedureContract;
@@ -53,8 +52,7 @@ pub(super) fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
         for position in (first.index()..=last.index()).map(FlowPosition::new) {
             let id = unit.flow.statements[position];
             let kind = &unit.tree.statements[id].kind;
-            let exits = matches!(kind, StatementKind::Call { procedure } if is_exit(unit, id, procedure));
-            if exits || matches!(kind, StatementKind::Stop { .. }) || failures.certain.get(&position) == Some(&false) {
+            if ends_program(unit.tree, unit.resolved, id, kind) || failures.certain.get(&position) == Some(&false) {
                 continue 'blocks;
             }
             if matches!(kind.executed(), StatementKind::Return(_)) || computes_result(unit, id) {

@@ -1,13 +1,12 @@
 //! Finds the failure points of a unit: STOP, ERROR STOP, calls that end the program, and calls that may fail.
 
-use camfort_project::program::{FailureOptions, FatalProcedure};
+use camfort_project::program::{FailureOptions, FatalProcedure, FatalValue, Termination};
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::names::SymbolKind;
 use camfort_semantics::procedures::StopReport;
 use camfort_source::limits;
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
-    construct_part, declarative, jump,
+    BinaryOperator, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind, construct_part,
+    declarative, jump,
 };
 
 use super::build;
@@ -156,10 +155,8 @@ impl FailingStatement<'_> {
         let unit = self.unit;
         let Some(part) = procedure.parts.last() else { return };
         let name = unit.tree.names.text(part.name.name);
-        let arguments: Vec<&Expression> =
-            part.lists.iter().flat_map(|list| &list.items).filter_map(|item| item.expression()).collect();
         let message = || self.texts(procedure);
-        if let Some(fatal) = self.options.fatal.iter().find(|fatal| fatal.name == name) {
+        if let Some(fatal) = self.options.fatal_procedure(name) {
             if let Some(condition) = self.of_fatal(fatal, procedure) {
                 found.add(self.failure(condition, place, message()));
             }
@@ -175,22 +172,18 @@ impl FailingStatement<'_> {
             }
             return;
         }
-        let is_intrinsic = unit
-            .resolved
-            .symbol_at(self.id, part.name.name)
-            .is_some_and(|symbol| matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Intrinsic));
-        match name {
-            "abort" if is_intrinsic => found.add(self.failure(build::logical(false), place, None)),
-            "exit" if is_intrinsic => {
-                let code = arguments.first().map(|code| unit.lowering.expression(self.id, code));
-                self.unless_zero(code, place, found);
+        match Termination::from_call(unit.tree, unit.resolved, self.id) {
+            Some(Termination::Abort) => found.add(self.failure(build::logical(false), place, None)),
+            Some(Termination::Exit) => {
+                let code = procedure.arguments().find_map(|argument| argument.expression());
+                self.unless_zero(code.map(|code| unit.lowering.expression(self.id, code)), place, found);
             }
-            "mpi_abort" | "xerbla" => {
+            Some(Termination::LibraryAbort | Termination::ReplaceableHandler) => {
                 let is_one_of_several = unit.callees.has_namesakes(name);
                 let failure = self.failure(build::logical(false), place, message());
                 found.add(Failure { is_one_of_several, ..failure });
             }
-            _ => {}
+            None => {}
         }
     }
 
@@ -207,24 +200,14 @@ impl FailingStatement<'_> {
     fn of_fatal(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
         let Some(only) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
-        let list = procedure.parts.last()?.lists.first()?;
         let dummies = unit.changes.subroutine(self.id).and_then(|callee| callee.procedure.as_ref());
         let position = dummies.and_then(|known| known.dummies.iter().position(|dummy| dummy.name == only.argument));
-        let given = list.items.iter().enumerate().find(|(at, item)| match item.keyword {
-            Some(keyword) => unit.tree.names.text(keyword.name) == only.argument,
-            None => position == Some(*at) || only.argument.parse() == Ok(at + 1),
-        });
-        let actual = unit.lowering.expression(self.id, given?.1.expression()?);
-        let value = match (only.value.parse::<i64>(), only.value.strip_prefix(['\'', '"'])) {
-            (Ok(value), _) => build::integer(value),
-            (_, Some(text)) => build::text(text.trim_end_matches(['\'', '"'])),
-            _ => {
-                let name = unit.tree.names.get(&only.value)?;
-                unit.lowering.reference(
-                    self.id,
-                    &Reference::of_name(camfort_syntax::Identifier { name, span: Default::default() }),
-                )?
-            }
+        let (actual, value) = only.comparison(&unit.tree.names, procedure, position)?;
+        let actual = unit.lowering.expression(self.id, actual);
+        let value = match value {
+            FatalValue::Integer(value) => build::integer(value),
+            FatalValue::Text(text) => build::text(&text),
+            FatalValue::Constant(name) => unit.lowering.reference(self.id, &name)?,
         };
         Some(build::compare(RelationalOperator::NotEqual, actual, value))
     }

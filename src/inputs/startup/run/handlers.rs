@@ -1,5 +1,6 @@
 //! Recognises *error handlers*: procedures that a program calls to report a failed test and to stop.
 
+use camfort_project::program::is_named_like_abort;
 use camfort_semantics::procedures::is_error_message;
 
 use super::machine::Machine;
@@ -8,7 +9,7 @@ use crate::code::{CallKind, CodeNode, CodeNodeId, Invocation, NodeKind};
 
 /// Returns whether the name of a procedure, or the message that it is passed, suggests an error handler.
 fn is_handler(name: &str, message: &str) -> bool {
-    name.contains("abort") || name.contains("fatal") || is_error_message(message)
+    is_named_like_abort(name) || is_error_message(message)
 }
 
 impl<'f> Machine<'_, 'f> {

@@ -17,15 +17,12 @@ use super::external::ExternalProcedures;
 use super::indirect::{ProcedureId, is_procedure, variable};
 use super::linkage::ProgramCalls;
 use super::site::{CallForm, CallResolution, CallSite};
+use crate::program::failures::Termination;
 use crate::workspace::FileView;
 
 /// The maximum number of external procedures with the same name that a call may resolve to. With more, the callee is
 /// unknown.
 const MAX_NAMESAKES: usize = 4;
-
-/// The name of LAPACK's error handler. Programs replace it at link time, so the nearest definition may not be the one
-/// that is called.
-const REPLACEABLE: &str = "xerbla";
 
 /// The results of [`FileCalls::external`] for the names that have been linked so far.
 type LinkedExternals<'t> = FxHashMap<(&'t str, bool), Vec<Option<ProcedureLocation<'t>>>>;
@@ -221,7 +218,9 @@ impl<'t> FileCalls<'t> {
             return vec![own.map(ProcedureLocation::Here)];
         }
         let found = self.externals().nearest(name, self.procedures.tree, &|it| it.is_function == is_function);
-        let is_replaced = name == REPLACEABLE && self.externals().has_shared_namesakes(name);
+        // The nearest definition of a replaceable handler may not be the one that is linked.
+        let is_replaced = Termination::from_name(name) == Some(Termination::ReplaceableHandler)
+            && self.externals().has_shared_namesakes(name);
         if found.is_empty() || is_replaced || limits::exceeds!(found.len(), MAX_NAMESAKES) {
             return vec![None];
         }
