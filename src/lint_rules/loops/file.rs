@@ -145,7 +145,12 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
         let symbol = |name: Name| resolved.symbol_at(id, name).map(|symbol| canonical(resolved, symbol));
         for (entity, shape) in statement.kind.shapes() {
             let Some(symbol) = symbol(entity.name.name) else { continue };
-            record(ArrayKey { symbol, components: Vec::new() }, shape.dimensions.iter().map(declared_range).collect());
+            let array = resolved.symbol(symbol);
+            let range = |(index, dimension)| declared_range(dimension).filter(|_| !array.is_placeholder_bound(index));
+            record(
+                ArrayKey { symbol, components: Vec::new() },
+                shape.dimensions.iter().enumerate().map(range).collect(),
+            );
         }
         let StatementKind::Allocate { objects, .. } = statement.kind.executed() else { continue };
         for parts in objects.iter().map(|object| &object.parts) {
@@ -161,9 +166,7 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
 
 fn declared_range(dimension: &DimensionSpec) -> Option<WrittenRange> {
     let DimensionSpec::Explicit(lower, upper) = dimension else { return None };
-    let range = (lower.as_ref().map_or(Shifted::literal(1), Shifted::new), Shifted::new(upper));
-    // Old code declares a dummy argument of unknown size as `a(1)`.
-    (range.1 != Shifted::literal(1)).then_some(range)
+    Some((lower.as_ref().map_or(Shifted::literal(1), Shifted::new), Shifted::new(upper)))
 }
 
 fn allocated_range(dimension: &Argument) -> Option<WrittenRange> {

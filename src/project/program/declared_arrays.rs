@@ -3,18 +3,10 @@
 use std::collections::BTreeMap;
 
 use camfort_semantics::names::{Resolved, ScopeKind, SymbolId};
-use camfort_syntax::forms::Shifted;
 use camfort_syntax::{ArraySpec, DimensionSpec, NamedGroup, StatementId, StatementKind, Tree, UnitId};
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use super::scan::variable_name;
-
-/// The largest last bound that old code writes in place of `*`.
-const MAX_PLACEHOLDER: i64 = 3;
-/// The same limit for an array of rank 1. `x(3)` is usually a point in space.
-const MAX_VECTOR_PLACEHOLDER: i64 = 2;
-/// The number of procedures with a dummy argument such as `x(1)` that shows a file to be in the style of FORTRAN 66.
-const MIN_OLD_PROCEDURES: usize = 2;
 
 /// The arrays that a file declares, and the members of its COMMON blocks.
 #[derive(Debug, Default)]
@@ -22,9 +14,6 @@ pub struct DeclaredArrays<'t> {
     specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
     common: FxHashMap<SymbolId, String>,
     members: FxHashMap<Option<UnitId>, Vec<SymbolId>>,
-    last_in_common: FxHashSet<SymbolId>,
-    /// Whether the file writes `x(1)` for `x(*)`, which FORTRAN 66 lacked.
-    is_old_style: bool,
 }
 
 impl<'t> DeclaredArrays<'t> {
@@ -52,7 +41,6 @@ impl<'t> DeclaredArrays<'t> {
         }
         for ((unit, block), members) in blocks {
             found.members.entry(unit).or_default().extend(&members);
-            found.last_in_common.extend(members.last());
             let mut offset = 0;
             for &member in &members {
                 let of = resolved.symbol(member);
@@ -65,27 +53,7 @@ impl<'t> DeclaredArrays<'t> {
                 offset += bytes;
             }
         }
-        let open_ended = found.specs.keys().filter(|&&symbol| found.is_plain_dummy_up_to(resolved, symbol, 1));
-        let procedures = FxHashSet::from_iter(open_ended.map(|&symbol| resolved.symbol(symbol).scope));
-        found.is_old_style = procedures.len() >= MIN_OLD_PROCEDURES;
         found
-    }
-
-    /// Returns whether the small last bound of a dummy argument may stand for `*`. Code that writes `x(1)` for this
-    /// also writes `x(2)` or `x(n,3)`, so that the compiler accepts these constant subscripts.
-    pub fn has_placeholder_bound(&self, resolved: &Resolved, symbol: SymbolId) -> bool {
-        let is_vector = self.spec(symbol).is_some_and(|(_, spec)| spec.dimensions.len() == 1);
-        let limit = if is_vector { MAX_VECTOR_PLACEHOLDER } else { MAX_PLACEHOLDER };
-        self.is_old_style && self.is_plain_dummy_up_to(resolved, symbol, limit)
-    }
-
-    /// Tests whether a symbol is a dummy argument without INTENT whose last extent is a literal from 1 to `limit`.
-    fn is_plain_dummy_up_to(&self, resolved: &Resolved, symbol: SymbolId, limit: i64) -> bool {
-        let (variable, last) = (resolved.symbol(symbol), self.spec(symbol).and_then(|(_, it)| it.dimensions.last()));
-        let Some(DimensionSpec::Explicit(None, upper)) = last else { return false };
-        variable.is_dummy
-            && variable.intent.is_none()
-            && (1..=limit).any(|it| Shifted::new(upper) == Shifted::literal(it))
     }
 
     /// Returns the declared shape of an array and the statement that declares it.
@@ -116,11 +84,6 @@ impl<'t> DeclaredArrays<'t> {
     /// Returns the variables that a unit has in COMMON blocks.
     pub fn in_common(&self, unit: UnitId) -> &[SymbolId] {
         self.members.get(&Some(unit)).map_or(&[], Vec::as_slice)
-    }
-
-    /// Returns whether a variable is the last member of a COMMON block.
-    pub fn is_last_in_common(&self, symbol: SymbolId) -> bool {
-        self.last_in_common.contains(&symbol)
     }
 }
 

@@ -212,7 +212,7 @@ fn resolve_shape<N: Clone + Eq + Hash>(
         .any(|(declared, bounds)| bounds.upper.is_some() && !matches!(declared.upper, Some(Constant::Integer(_))));
     let mut uppers = shape.dimensions.iter().filter_map(|dimension| dimension.upper.as_ref());
     let has_zero_capacity = has_named_bounds && uppers.any(|upper| names_zero(upper, resolver));
-    Shape { rank, bounds, is_explicit, has_named_bounds, has_zero_capacity }
+    Shape { rank, bounds, is_explicit, has_named_bounds, has_zero_capacity, has_placeholder_bound: false }
 }
 
 /// Returns whether a constant expression is a named constant with the value 0, or has one as an operand.

@@ -40,6 +40,7 @@ pub mod index;
 mod interface;
 mod namesakes;
 mod operators;
+mod placeholders;
 mod resolve;
 mod resolved;
 mod scopes;

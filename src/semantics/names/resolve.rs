@@ -18,6 +18,7 @@ use super::declared::Properties;
 use super::entity::{EntityProperties, facts, resolve_derived_type, resolve_type};
 use super::evidence::NameEvidence;
 use super::index::{LookUp, ModuleIndex, UseTarget};
+use super::placeholders::mark_placeholder_bounds;
 use super::resolved::{Resolved, ScopeView};
 use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes};
 use super::summary::{declared_type, summaries_of, summary_name};
@@ -98,6 +99,7 @@ impl Resolution<'_> {
         self.decide_statement_functions();
         self.walk();
         self.conclude();
+        mark_placeholder_bounds(self.tree, &mut self.resolved);
         if self.may_import_twice {
             self.join_imports();
         }

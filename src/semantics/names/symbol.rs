@@ -93,6 +93,11 @@ impl Symbol {
     pub fn is_scalar_variable(&self) -> bool {
         matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
     }
+
+    /// Returns whether the upper bound of a dimension, counted from 0, stands for `*` and so is not a limit.
+    pub fn is_placeholder_bound(&self, dimension: usize) -> bool {
+        self.shape.as_ref().is_some_and(|shape| shape.has_placeholder_bound && dimension + 1 == usize::from(shape.rank))
+    }
 }
 
 /// The kind of entity that a symbol denotes.
@@ -275,6 +280,9 @@ pub struct Shape {
     pub has_named_bounds: bool,
     /// Whether an upper bound involves a named constant whose value is 0, as in `a(nmax)` with `nmax = 0`.
     pub has_zero_capacity: bool,
+    /// Whether the last upper bound stands for `*`, as in the dummy argument `x(1)` of old code. This is set only for a
+    /// variable that the file itself declares.
+    pub has_placeholder_bound: bool,
 }
 
 impl Shape {
@@ -286,6 +294,7 @@ impl Shape {
             is_explicit: false,
             has_named_bounds: false,
             has_zero_capacity: false,
+            has_placeholder_bound: false,
         }
     }
 }

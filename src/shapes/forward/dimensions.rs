@@ -81,7 +81,6 @@ impl<'t> SymbolicUnit<'t> {
         if !key.components.is_empty() || rank == 0 {
             return None;
         }
-        let (is_dummy, in_common, is_overlaid) = (of.is_dummy, of.in_common, of.equivalenced);
         let is_deferred = of.is_allocatable || of.is_pointer;
         match self.code.declared.spec(key.symbol) {
             Some((statement, spec)) if spec.dimensions.len() == rank => {
@@ -93,11 +92,7 @@ impl<'t> SymbolicUnit<'t> {
                 if !is_own && known.is_none() {
                     return None;
                 }
-                // For an array that overlays other storage (EQUIVALENCE, a Cray pointer), an extent of 1 is not a limit
-                // either.
-                let has_open_end =
-                    is_dummy || is_overlaid || (in_common && self.code.declared.is_last_in_common(key.symbol));
-                self.declared_dimensions(&SymbolicState::default(), statement, spec, key, has_open_end)
+                self.declared_dimensions(&SymbolicState::default(), statement, spec, key)
             }
             _ if is_deferred => self.deferred_dimensions(key, rank),
             _ if shape.bounds.len() == rank => known,
@@ -112,26 +107,18 @@ impl<'t> SymbolicUnit<'t> {
         statement: StatementId,
         spec: &ArraySpec,
         key: &ArrayKey,
-        has_open_end: bool,
     ) -> Option<Dimensions> {
-        let rank = spec.dimensions.len();
-        let mut dimensions = Vec::with_capacity(rank);
+        let mut dimensions = Vec::with_capacity(spec.dimensions.len());
         for (at, dimension) in spec.dimensions.iter().enumerate() {
             let mut bound = |expression: &Expression| {
                 let mut point = self.point_on_entry(state, statement);
                 if point.is_integer(expression) { Some(point.integer(expression)) } else { None }
             };
-            let is_last = at + 1 == rank;
             dimensions.push(match dimension {
                 DimensionSpec::Explicit(lower, upper) => {
-                    let has_default_lower = lower.is_none();
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
                     let upper = bound(upper)?;
-                    // Old code writes `x(1)` for `x(*)`, and `x(0:1)` for `x(0:*)`. But `u(n,0:1)` has two time levels.
-                    let has_usual_start = has_default_lower || rank == 1 && lower.as_constant() == Some(0);
-                    let is_placeholder = has_usual_start && upper.as_constant() == Some(1)
-                        || self.code.declared.has_placeholder_bound(self.code.resolved, key.symbol);
-                    let is_open = is_last && has_open_end && is_placeholder;
+                    let is_open = self.code.resolved.symbol(key.symbol).is_placeholder_bound(at);
                     let made = explicit_dimension(lower, upper)?;
                     if is_open { DimensionBounds { upper: None, ..made } } else { made }
                 }

@@ -202,7 +202,7 @@ impl<'t> SymbolicUnit<'t> {
                 continue;
             }
             let key = ArrayKey { symbol, components: Vec::new() };
-            let made = self.declared_dimensions(before, statement, spec, &key, false);
+            let made = self.declared_dimensions(before, statement, spec, &key);
             self.history.set_array(state, &key, made);
         }
     }

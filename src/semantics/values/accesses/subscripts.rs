@@ -30,15 +30,14 @@ impl<'t> AccessRecorder<'t> {
     pub(super) fn declare(&mut self, state: &mut ScalarState<'_, '_>, symbol: SymbolId, shape: &ArraySpec) {
         let variable = self.resolved.symbol(symbol);
         let mut ranges = Vec::new();
-        for dimension in &shape.dimensions {
+        for (index, dimension) in shape.dimensions.iter().enumerate() {
             let (lower, upper) = match dimension {
                 DimensionSpec::Explicit(lower, upper) => (lower, Some(upper)),
                 DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => (lower, None),
             };
             let lower = lower.as_ref().map_or(constant(1), |lower| state.integer(lower));
             let is_deferred = variable.is_allocatable || variable.is_pointer;
-            // Old code declares a dummy argument of unknown size as `a(1)`.
-            let upper = upper.map(|upper| state.integer(upper)).filter(|one| !variable.is_dummy || *one != constant(1));
+            let upper = upper.filter(|_| !variable.is_placeholder_bound(index)).map(|upper| state.integer(upper));
             ranges.push(SymbolicRange { lower: (!is_deferred).then_some(lower), upper });
         }
         self.bounds.insert(symbol, ranges);
