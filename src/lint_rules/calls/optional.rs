@@ -211,8 +211,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
         let tree = self.tree;
         let constructs = std::iter::successors(tree.construct_of[id], move |&it| tree.constructs[it].parent);
         let blocks = constructs.map(move |it| &tree.constructs[it]).filter_map(move |construct| {
-            let (before, after) = construct.headers.split_at(construct.headers.partition_point(|&it| it <= id));
-            Some((*before.last().filter(|&&header| header != id)?, *after.first().unwrap_or(&construct.last) - 1))
+            Some((construct.branch_header(id).filter(|&header| header != id)?, construct.branch_end(id) - 1))
         });
         self.is_in_action(id, name).then_some((id, id)).into_iter().chain(blocks).filter_map(move |(header, last)| {
             use StatementKind::{ElseIf, If, IfThen};

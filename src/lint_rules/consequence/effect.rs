@@ -206,8 +206,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
     fn is_in_error_branch(&self, id: StatementId) -> bool {
         let (tree, own) = (self.tree, self.file.procedures.statements(self.id));
         let Some(construct) = tree.construct_of[id].map(|it| &tree.constructs[it]) else { return false };
-        let (before, after) = construct.headers.split_at(construct.headers.partition_point(|&it| it <= id));
-        let ends = [*before.last().unwrap_or(&id) + 1, *after.first().unwrap_or(&construct.last)];
+        let ends = [construct.branch_header(id).unwrap_or(id) + 1, construct.branch_end(id)];
         let [start, end] = ends.map(|end| own.partition_point(|&it| it < end));
         let Some(branch @ &[.., last]) = own.get(start..end) else { return false };
         let stops = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);

@@ -7,9 +7,7 @@ use camfort_semantics::flow::{Jumps, own_statements};
 use camfort_syntax::BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Or};
 use camfort_syntax::StatementKind::{Case, Cycle, ElseIf, Exit, GoTo, If, IfThen, Return, SelectCase, Stop};
 use camfort_syntax::forms::{Shifted, as_reference, unparenthesised};
-use camfort_syntax::{
-    CaseRange, Construct, ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator,
-};
+use camfort_syntax::{CaseRange, ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator};
 
 /// Parts of the usual names for a rank, and for a flag that is true on one rank.
 const RANK_STEMS: [&str; 10] = ["rank", "root", "master", "main", "proc", "task", "node", "myid", "mype", "monitor"];
@@ -46,14 +44,14 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             && let [CaseRange::Value(_)] = ranges[..]
             && let Some(SelectCase(selector)) = block.headers.first().map(|&it| &tree.statements[it].kind)
         {
-            visit(unparenthesised(selector), id, id..branch_end(block, id));
+            visit(unparenthesised(selector), id, id..block.branch_end(id));
         }
         let (condition, next, end) = if let If { condition, .. } = &statement.kind {
             (condition, id + 1, destination(id).unwrap_or(id))
         } else if let IfThen(condition) | ElseIf(condition, _) = &statement.kind
             && let Some(block) = block
         {
-            let next = branch_end(block, id);
+            let next = block.branch_end(id);
             let always_jumps = next > id && tree.statements[next - 1].kind.action().is_none();
             (condition, next, always_jumps.then(|| destination(next - 1)).flatten().unwrap_or(id).max(block.last))
         } else {
@@ -63,11 +61,6 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
         }
     }
-}
-
-/// Returns the statement after the branch that `header` begins.
-fn branch_end(block: &Construct, header: StatementId) -> StatementId {
-    *block.headers.get(block.headers.partition_point(|&it| it <= header)).unwrap_or(&block.last)
 }
 
 /// Returns the operands that, if one is a rank or a flag for a rank, give a condition this outcome on only one rank.

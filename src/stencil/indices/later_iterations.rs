@@ -55,7 +55,7 @@ impl ValueContext<'_> {
             construct = &self.tree.constructs[construct.parent?];
         }
         let guard = guard?;
-        let end_of_block = construct.headers.iter().copied().find(|&at| at > assignment).unwrap_or(construct.last);
+        let end_of_block = construct.branch_end(assignment);
         let kind_of = |at: usize| self.tree.statements[StatementId::new(at)].kind.executed();
         // An EXIT can leave an IF construct before the assignment, and a label after it can be the target of a jump.
         if (guard.index()..assignment.index()).any(|at| matches!(kind_of(at), StatementKind::Exit(Some(_)))) {

@@ -216,6 +216,18 @@ pub struct Construct {
     pub unit: UnitId,
 }
 
+impl Construct {
+    /// Returns the header of the branch that a statement of the construct is in. A header is in the branch it begins.
+    pub fn branch_header(&self, statement: StatementId) -> Option<StatementId> {
+        self.headers[..self.headers.partition_point(|&header| header <= statement)].last().copied()
+    }
+
+    /// Returns the statement that ends the branch that a statement is in: the next header, or else [`Self::last`].
+    pub fn branch_end(&self, statement: StatementId) -> StatementId {
+        *self.headers.get(self.headers.partition_point(|&header| header <= statement)).unwrap_or(&self.last)
+    }
+}
+
 /// The kinds of constructs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "each is named after its construct")]
