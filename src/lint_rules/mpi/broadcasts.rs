@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::Finding;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::facts::{Call, GroupRead, Key, ProcedureFacts, RANK_INQUIRY, Role, key};
+use super::facts::{Call, GroupRead, Key, ProcedureFacts, Role, key};
 use super::rules::NOT_BROADCAST;
 use super::transfers::{Operand, library_transfers};
 
@@ -50,14 +50,16 @@ fn passed(call: &Call) -> impl Iterator<Item = (Key, Key)> {
 
 /// Returns the facts after applying the guards that test a result of `MPI_COMM_RANK`, or a copy or test of one.
 fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, ProcedureFacts>> {
-    let (procedures, inquiry, mut graph) = (program.iter().map(|&(_, it)| it), key(RANK_INQUIRY), Graph::default());
+    let (procedures, inquiry, mut graph) = (program.iter().map(|&(_, it)| it), key("mpi_comm_rank"), Graph::default());
     let inquiries = procedures.clone().flat_map(|it| &it.calls).filter(|call| call.callee == inquiry);
     inquiries.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
     procedures.clone().flat_map(ProcedureFacts::copies).for_each(|(variable, source)| graph.add(source, variable));
     // A flag that is a setting, or that a call may broadcast, can be true on all ranks.
     let settings = procedures.clone().flat_map(|it| &it.reads).flat_map(|read| &read.members).map(|it| it.key);
     let arguments = procedures.clone().flat_map(|it| &it.calls).flat_map(passed).map(|(_, variable)| variable);
-    let mut flags = FxHashSet::from_iter(graph.0.remove(&inquiry).unwrap_or_default());
+    let roles = procedures.clone().flat_map(|procedure| procedure.roles.keys());
+    let mut flags =
+        FxHashSet::from_iter(roles.filter(|(_, role)| *role == Role::RaisedByOneRank).map(|&(flag, _)| flag));
     settings.chain(arguments).for_each(|variable| _ = flags.remove(&variable));
     let ranks = graph.reached(flags.into_iter().chain(slots(inquiry, 1, key("rank"))).map(|node| (node, "")));
     Vec::from_iter(procedures.map(|procedure| {

@@ -25,8 +25,6 @@ use super::ranks::{is_named_like_rank, selectors, walk_guards};
 
 /// The maximum number of statements in a construct whose condition is traced to the variables that it sets.
 const MAX_CONTROLLED: usize = 24;
-/// The procedure that gives the rank. A flag that only one rank sets [holds](Role::Holds) its key.
-pub(super) const RANK_INQUIRY: &str = "mpi_comm_rank";
 
 /// A hash that identifies a variable, a procedure or a keyword in the whole program.
 pub(super) type Key = u64;
@@ -59,7 +57,7 @@ impl ProcedureFacts {
     }
 }
 
-/// An action of all ranks on a variable, other than passing it to a subroutine.
+/// An action on a variable, other than passing it to a subroutine. All ranks perform it, unless stated otherwise.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Role {
     Used,
@@ -69,6 +67,8 @@ pub(super) enum Role {
     Defined,
     /// The variable gets the value of this name, which may be a datatype or a rank, or tests it for one value.
     Holds(Key),
+    /// The variable is a flag that only one rank sets to `.true.`.
+    RaisedByOneRank,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -214,7 +214,7 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
             });
         }
         if let Some(flag) = reader.raised_flag(id).filter(|_| reader.root_only[id]) {
-            facts.roles.insert((flag, Role::Holds(key(RANK_INQUIRY))), id.index());
+            facts.roles.insert((flag, Role::RaisedByOneRank), id.index());
         }
         reader.statement(id, facts);
     }
