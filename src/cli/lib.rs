@@ -1,5 +1,5 @@
-//! The `camfort-rs` program: arguments, settings, and one file per command. This is the top crate, and the only one that
-//! may use all others.
+//! The `camfort-rs` program: arguments, settings, and one file per command. This is the top crate, and the only one
+//! that may use all others.
 //!
 //! [`run()`] is the entry point. `command` and `arguments` define the syntax as clap types. Each command converts its
 //! arguments into a plain task struct before it does any work. Commands write through `terminal::Terminal`, which keeps

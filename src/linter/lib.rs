@@ -4,8 +4,8 @@
 //! [`Lint`] finds nothing by itself. It prepares the [families](camfort_lint_rules::Family), and passes them to the
 //! [`Reporter`], which is the one place that applies levels and `allow` comments, and that merges and sorts findings.
 //!
-//! - The [*file* families](camfort_lint_rules::FILE_FAMILIES) need only the file and the declarations that it uses. They are
-//!   fast enough to run at each edit.
+//! - The [*file* families](camfort_lint_rules::FILE_FAMILIES) need only the file and the declarations that it uses.
+//!   They are fast enough to run at each edit.
 //! - The *program* families (A, M, X, the rules about calls and, on request, R001) need facts from other files.
 //! - *Flood control* ([`flood`]) keeps one fault from producing many findings.
 //! - [`compare_twins`] prepares the picture of a twin finding for the HTML page.
