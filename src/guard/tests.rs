@@ -192,6 +192,7 @@ end subroutine
 
 /// Generated code has many similar statements and very long ones, on which a quadratic comparison would not finish.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn among_many_that_are_alike_the_one_that_stayed_is_found() {
     let _limit = crate::timeout::time_limit();
     let count = 20_000;

@@ -184,7 +184,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(10_000))]
+    #![proptest_config(ProptestConfig::with_cases(if cfg!(feature = "long-tests") { 10_000 } else { 300 }))]
 
     #[test]
     fn native_and_z3_agree_with_brute_force((left, right, shared) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {

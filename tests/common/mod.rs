@@ -160,6 +160,20 @@ pub fn report_skipped(reason: &str) {
     std::io::stderr().write_all(line.as_bytes()).unwrap();
 }
 
+/// Whether the random tests run their full rounds, as in `.ci/run`. A short round finds the same kinds of wrong
+/// answers, but is too small for assertions about shares.
+pub const IS_LONG_ROUND: bool = cfg!(feature = "long-tests");
+
+/// Returns the number of random cases to try: all of them in a long round, and a tenth in a short one.
+pub const fn round_size(cases: u64) -> u64 {
+    if IS_LONG_ROUND { cases } else { cases.div_ceil(10) }
+}
+
+/// Returns the inputs to try: all of them in a long round, and every tenth in a short one.
+pub fn round_inputs<T>(inputs: impl IntoIterator<Item = T>) -> Vec<T> {
+    inputs.into_iter().step_by(if IS_LONG_ROUND { 1 } else { 10 }).collect()
+}
+
 /// Returns the numeric value of an environment variable.
 pub fn setting(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())

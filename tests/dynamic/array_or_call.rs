@@ -4,7 +4,7 @@
 //! shape, the EXTERNAL and INTRINSIC names, and the USE statements. It also records whether names may come from an
 //! INCLUDE or a missing module. In a scope that it sees completely, a name without a shape is not an array.
 //!
-//! `.ci/setup --tests` fetches LAPACK and CDFTOOLS. `CAMFORT_ARRAYS=FOLDER` tests the files in another folder.
+//! `.ci/run` fetches LAPACK and CDFTOOLS. `CAMFORT_ARRAYS=FOLDER` tests the files in another folder.
 
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 

@@ -1,7 +1,7 @@
 //! Tests on whole corpora. The programs in `corpus/examples` must compile. On them and on every file of LAPACK,
 //! insertion must change nothing but comments, and must be idempotent.
 //!
-//! `.ci/setup --tests` fetches LAPACK.
+//! `.ci/run` fetches LAPACK.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -8,7 +8,7 @@ use std::process::Command;
 
 use regex::Regex;
 
-use crate::common::{Folder, fortran_files, root};
+use crate::common::{Folder, IS_LONG_ROUND, fortran_files, root, round_inputs};
 use crate::marked::{cases, read_files};
 
 /// Both kinds of directives are compiled, and a line beyond the standard's last column is an error.
@@ -19,7 +19,7 @@ type Files = Vec<(String, String)>;
 
 pub fn fixed_code_compiles_and_computes_the_serial_result() {
     let (mut compiled, mut compared) = (0, 0);
-    for path in cases().into_iter().chain(fortran_files(&root().join("tests/fixtures/check"))) {
+    for path in round_inputs(cases()) {
         let original = read_files(&path);
         let folder = project(&original);
         let ran = folder.run(&["lint", "--pedantic", "--fix", "--fix-code", "--format", "concise"]);
@@ -40,7 +40,8 @@ pub fn fixed_code_compiles_and_computes_the_serial_result() {
         }
     }
     // The oracle must not pass because it skips everything.
-    assert!(compiled >= 50 && compared >= 2, "{compiled} fixtures were compiled, and {compared} were run");
+    let is_enough = if IS_LONG_ROUND { compiled >= 50 && compared >= 2 } else { compiled > 0 };
+    assert!(is_enough, "{compiled} fixtures were compiled, and {compared} were run");
 }
 
 /// Changes only a declaration, and lets `guard` update the uses and the specifications.

@@ -12,8 +12,10 @@ use camfort_inputs::{DataType, Value};
 use crate::data_random::Random;
 use crate::records::{Reading, print_value, value};
 
+use crate::common::round_size;
+
 /// The number of random files.
-const FILES: u32 = 6000;
+const FILES: u64 = round_size(6000);
 
 const PROGRAM: &str = "
 program reader

@@ -11,8 +11,10 @@ use camfort_inputs::{DataType, Value};
 use crate::data_random::Random;
 use crate::records::{Reading, print_value, value};
 
+use crate::common::round_size;
+
 /// The number of files for each kind of input.
-const FILES: u32 = 6000;
+const FILES: u64 = round_size(6000);
 /// The number of READs on each file.
 const READS: usize = 4;
 

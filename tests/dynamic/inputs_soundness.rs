@@ -11,6 +11,8 @@ use serde_json::Value;
 
 use crate::data_random::Random;
 
+use crate::common::round_inputs;
+
 /// The number of changed data sets for each program.
 const TRIES: usize = 20;
 
@@ -18,7 +20,7 @@ pub fn what_is_an_error_makes_the_program_fail() {
     let cases: Value = serde_json::from_str(&fs::read_to_string(base().join("cases.json")).unwrap()).unwrap();
     let mut random = Random::new(7);
     let (mut failing, mut found, mut wrong) = (0, 0, Vec::new());
-    for program in cases["inputs"].as_array().unwrap() {
+    for program in round_inputs(cases["inputs"].as_array().unwrap()) {
         let directory = tempfile::tempdir().unwrap();
         compile(program, directory.path());
         for _ in 0..TRIES {

@@ -1,5 +1,6 @@
 //! The tests whose list is only known at run time: one for each fixture file, and those that need gfortran or a public
 //! package. A test whose prerequisite is missing is reported as ignored, with the reason. If `CI` is set, it fails.
+//! The tests that need CMake or a public package are long tests, which only run with the feature `long-tests`.
 #![allow(unreachable_pub, reason = "a test program exports nothing")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -7,7 +8,6 @@
 mod common;
 
 mod array_or_call;
-mod check_fixtures;
 mod cmake;
 mod corpus;
 mod data_random;
@@ -22,7 +22,6 @@ mod records;
 mod requires_oracle;
 mod requires_running;
 mod round_trip;
-mod shapes_fixtures;
 mod shapes_oracle;
 mod undefined_oracle;
 
@@ -60,7 +59,9 @@ impl Needs {
     /// Returns a test that runs `test` if the prerequisite is met.
     fn trial(self, name: &str, test: fn()) -> Trial {
         let is_required = std::env::var_os("CI").is_some() && !matches!(self, Needs::Variable(_));
+        let is_long = matches!(self, Needs::Cmake | Needs::Package(_));
         Trial::ignorable_test(name, move || match self.missing() {
+            _ if is_long && !common::IS_LONG_ROUND => Ok(Completion::ignored_with("long")),
             Some(reason) if is_required => Err(reason.into()),
             Some(reason) => Ok(Completion::ignored_with(reason)),
             None => {
@@ -73,7 +74,7 @@ impl Needs {
 
 fn missing_program(name: &str) -> Option<String> {
     let failure = Command::new(name).arg("--version").output().err();
-    failure.map(|_| format!("{name} is missing: run .ci/setup --tests"))
+    failure.map(|_| format!("{name} is missing: see .ci/setup"))
 }
 
 /// Makes a test that is named after its function.
@@ -114,14 +115,7 @@ fn main() -> ExitCode {
         trial!(shapes_oracle::what_is_said_of_shapes_is_what_happens, Needs::Gfortran),
         trial!(undefined_oracle::undefined_values_stop_random_programs, Needs::Gfortran),
     ];
-    let fixtures = [
-        ("check", check_fixtures::trials()),
-        ("infer", infer_fixtures::trials()),
-        ("shapes", shapes_fixtures::trials()),
-    ];
-    for (command, files) in fixtures {
-        trials.extend(files.into_iter().map(|trial| trial.with_kind(command)));
-    }
+    trials.extend(infer_fixtures::trials().into_iter().map(|trial| trial.with_kind("infer")));
     trials.extend(marked::trials());
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
 }

@@ -155,7 +155,7 @@ impl Case {
                 let line = line.parse().unwrap();
                 self.expectations.push(Expectation::new(file, line..=line, codes.trim(), key == "expect"));
             }
-            "run" | "status" | "says" | "fix" => {
+            "run" | "strict" | "status" | "says" | "fix" => {
                 self.directives.entry(key.to_owned()).or_default().push(value.to_owned())
             }
             _ => panic!("unknown directive '{key}'"),
@@ -168,14 +168,22 @@ impl Case {
 
     /// Returns a line for each missing finding and for each unexpected one.
     fn differences(&self, findings: &[Value]) -> Vec<String> {
+        let is_strict = self.values("strict") == ["yes"];
         let mut differences = Vec::new();
         for expected in self.expectations.iter().filter(|expected| expected.is_required) {
-            if !findings.iter().any(|finding| expected.matches(finding)) {
-                let Expectation { file, lines, codes, .. } = expected;
+            let Expectation { file, lines, codes, .. } = expected;
+            let count = findings.iter().filter(|finding| expected.matches(finding)).count();
+            let marks = self.expectations.iter().filter(|mark| mark.file == *file && mark.lines == *lines);
+            let equal_marks = marks.filter(|mark| mark.codes == *codes).count();
+            if count < if is_strict { equal_marks } else { 1 } {
                 differences.push(format!("missing: {file}:{} {}", lines.start(), codes.join("|")));
+            } else if is_strict && count > equal_marks {
+                differences.push(format!("repeated: {file}:{} {}", lines.start(), codes.join("|")));
             }
         }
-        for finding in findings.iter().filter(|finding| !finding["code"].as_str().unwrap().starts_with('F')) {
+        for finding in
+            findings.iter().filter(|finding| is_strict || !finding["code"].as_str().unwrap().starts_with('F'))
+        {
             if !self.expectations.iter().any(|expected| expected.matches(finding)) {
                 let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
                 let mark = [&finding["code"], &finding["severity"], &finding["reasons"][0]].map(Value::as_str);
@@ -196,7 +204,13 @@ fn run(files: &[(String, String)]) -> Result<(), String> {
     for (name, text) in files.iter().filter(|(name, _)| name.ends_with("compile_commands.json")) {
         fs::write(folder.path(name), text.replace("@ROOT@", folder.path(".").to_str().unwrap())).unwrap();
     }
-    let [command] = case.values("run") else { return Err("a case needs one '!case run:' line".to_owned()) };
+    if case.values("run").is_empty() {
+        return Err("a case needs a '!case run:' line".to_owned());
+    }
+    case.values("run").iter().try_for_each(|command| run_command(&case, &folder, command))
+}
+
+fn run_command(case: &Case, folder: &Folder, command: &str) -> Result<(), String> {
     let arguments: Vec<&str> = command.split_whitespace().collect();
     let ran = folder.run(&[&arguments[..], &["--format", "json"]].concat());
     let document: Value = serde_json::from_str(&ran.output).map_err(|_| format!("no JSON: {}", ran.notes))?;
@@ -223,7 +237,7 @@ fn run(files: &[(String, String)]) -> Result<(), String> {
             failures.push(format!("--fix-code writes {added:?}: {}", ran.notes));
         }
     }
-    if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
+    if failures.is_empty() { Ok(()) } else { Err(format!("{}\n(with `{command}`)", failures.join("\n"))) }
 }
 
 fn wrong_expectations_fail() {
@@ -244,6 +258,10 @@ fn wrong_expectations_fail() {
         (4, "!~ A004,A001", "missing: s.f90:4 A001"),
         (4, "a(1) = 0\n!~ A004", "missing: s.f90:6 A004"),
         (4, "", "unexpected: "),
+        (4, "!~ A004\n!case run: check", "missing: s.f90:4 A004"),
+        (3, "x = +*", "passes"),
+        (3, "x = +*\n!case strict: yes", "unexpected: "),
+        (4, "!~ A004,A004\n!case strict: yes", "missing: s.f90:4 A004"),
         (4, "!~ A004\n!case fix: none", "passes"),
         (4, "!~ A004\n!case fix: a(3) = &", "--fix-code writes []"),
         (4, "!~ A004\n!case status: 0", "exit status 1"),

@@ -61,6 +61,7 @@ fn codes_are_links_on_a_terminal() {
 /// `infer` asks before it inserts many lines, but only on a terminal.
 #[cfg(target_os = "linux")]
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn many_insertions_need_confirmation_on_a_terminal() {
     let many = "b(i) = a(i-1)\n".repeat(1001);
     let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{many}end do\nend\n");

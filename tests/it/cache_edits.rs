@@ -9,7 +9,7 @@ use rayon::prelude::*;
 use regex::Regex;
 
 use crate::common::random::Random;
-use crate::common::{Folder, git, root, setting};
+use crate::common::{Folder, IS_LONG_ROUND, git, root, round_inputs, setting};
 
 /// The topics of `tests/fixtures/marked` whose cases with several files are edited.
 const TOPICS: [&str; 9] =
@@ -155,13 +155,16 @@ fn random_edits_never_leave_a_stale_result() {
         TOPICS.iter().flat_map(|topic| fs::read_dir(root().join("tests/fixtures/marked").join(topic)).unwrap());
     let mut cases: Vec<PathBuf> = topics.flatten().map(|entry| entry.path()).filter(|path| path.is_dir()).collect();
     cases.sort();
+    let cases = round_inputs(cases);
     let (seed, count) = (setting("CAMFORT_SEED").unwrap_or(1), setting("CAMFORT_EDITS").unwrap_or(8));
     let edit = |(index, case): (usize, &PathBuf)| {
         EditedProject::new(files_below(case)).survive_edits(seed + index as u64, count)
     };
     let effective: usize = cases.par_iter().enumerate().map(edit).sum();
     assert!(effective > cases.len(), "only {effective} edits changed the output");
-    assert!(large_project(60).survive_edits(seed, 3 * count) > 0);
+    if IS_LONG_ROUND {
+        assert!(large_project(60).survive_edits(seed, 3 * count) > 0);
+    }
 }
 
 #[test]
@@ -187,6 +190,7 @@ fn a_new_module_variable_does_not_concern_the_users_of_the_module() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn threads_share_a_very_large_file_and_find_the_same() {
     let project = large_project(1000);
     project.replace("grid.f90", "h(4)", "h(3)");

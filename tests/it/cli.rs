@@ -319,6 +319,7 @@ fn a_closed_pipe_is_not_an_error() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn output_does_not_depend_on_the_number_of_threads() {
     let files: Vec<(String, String)> =
         (0..150).map(|at| (format!("src/f{at}.f90"), KERNEL.repeat(1 + at % 7))).collect();

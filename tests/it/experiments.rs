@@ -74,6 +74,7 @@ fn choices(count: u32) -> impl Iterator<Item = Vec<i64>> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn only_permutations_of_the_jacobi_kernel_pass() {
     let right: Reads = vec![vec![-1, 0], vec![1, 0], vec![0, 1], vec![0, -1]];
     let variants: Vec<Reads> = choices(8).map(|offsets| offsets.chunks(2).map(<[i64]>::to_vec).collect()).collect();
@@ -96,6 +97,7 @@ fn only_permutations_of_the_three_point_kernel_pass() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn only_permutations_of_the_seven_point_kernel_pass() {
     let mut right: Reads = vec![vec![0, 0, 0]];
     for dimension in 0..3 {

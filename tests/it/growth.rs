@@ -19,12 +19,14 @@ fn checked_namelist(count: usize) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_passes_many_checks() {
     let ran = run(&["shapes", "--undecided"], &checked_namelist(4000));
     assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_passes_many_calls_that_may_stop() {
     let put = "subroutine put(x, m, k)\nreal :: x(m)\nif (k > m) error stop 'k'\nx(k) = 0\nend\n";
     let calls = each(4000, |k| format!("call put(x, m, {})", k + 1));
@@ -36,6 +38,7 @@ fn shapes_passes_many_calls_that_may_stop() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_passes_many_calls_that_may_change_many_arrays() {
     let arrays = each(2_500, |k| format!("real, allocatable :: v{k}(:, :, :, :)"));
     let calls = each(2_500, |k| format!("call unknown(v{k})"));
@@ -45,6 +48,7 @@ fn shapes_passes_many_calls_that_may_change_many_arrays() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_reads_a_variable_after_a_long_chain_of_joins() {
     let joins = each(30_000, |k| format!("if (m == {k}) k = {k}"));
     let ran = run(&["shapes"], &format!("subroutine s(k, m)\nreal :: a(3)\n{joins}m = k\na(4) = 0\nend\n"));
@@ -52,12 +56,14 @@ fn shapes_reads_a_variable_after_a_long_chain_of_joins() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn requires_lists_each_of_many_checks() {
     let ran = run(&["requires"], &checked_namelist(4000));
     assert_eq!(ran.output.matches(" exact ").count(), 4000, "{}", ran.notes);
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn requires_says_where_it_cuts_a_long_chain_of_calls() {
     let link = |k| format!("subroutine s{k}(m)\nif (m == {k}) error stop 'm'\ncall s{}(m)\nend", k + 1);
     let ran = run(&["requires", "--undecided", "--entry", "s0"], &(each(800, link) + "subroutine s800(m)\nend\n"));
@@ -66,6 +72,7 @@ fn requires_says_where_it_cuts_a_long_chain_of_calls() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn inputs_lowers_constants_that_use_the_previous_one_twice() {
     for (type_, first, operator) in [("character(len=*)", "'ab'", "//"), ("real", "sin(1.0)", "+")] {
         let constants = each(80, |k| format!("{type_}, parameter :: c{} = c{k}{operator}c{k}", k + 1));
@@ -77,6 +84,7 @@ fn inputs_lowers_constants_that_use_the_previous_one_twice() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn requires_compares_a_real_constant_with_a_large_integer() {
     let text = "subroutine s(n)\nreal(8), parameter :: x = 1d0\n\
                 if (x < 9007199254740993_8 .and. n < 1) error stop 'a'\n\
@@ -97,6 +105,7 @@ fn lint_passes(procedures: &str, body: &str) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_scalars_that_use_their_previous_value_twice() {
     for value in ["max(k, m)*min(k, m - 1)", "max(k, m) + min(k, i)", "mod(k, 7) + k/3", "next(k, k)"] {
         lint_passes("", &format!("do i = 1, m\nk = i\n{}a(k) = 0\nend do", each(60, |_| format!("k = {value}"))));
@@ -104,6 +113,7 @@ fn lint_passes_scalars_that_use_their_previous_value_twice() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_associate_names_that_use_the_previous_one_twice() {
     let open = each(60, |n| format!("associate (k{} => max(k{n}, m)*k{n} + min(k{n}, k)/k{n})", n + 1));
     let close = "end associate\n".repeat(60);
@@ -111,6 +121,7 @@ fn lint_passes_associate_names_that_use_the_previous_one_twice() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn requires_passes_named_constants_that_use_the_previous_one_twice() {
     let constants = each(60, |n| format!("logical, parameter :: p{} = p{n} .neqv. (p{n} .and. erf({n}.) > 0)", n + 1));
     let checks = "if (p60 .and. m > 0) error stop\nif (n < 1) error stop";
@@ -120,11 +131,13 @@ fn requires_passes_named_constants_that_use_the_previous_one_twice() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_nested_sizes_of_sections() {
     lint_passes("", &format!("a( &\n{}k &\n{}) = 0", "size(a(1: &\n".repeat(40), ")) &\n".repeat(40)));
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_preconditions_that_double_with_each_call() {
     for calls in ["call NEXT(a, 2*m, k)\ncall NEXT(a, 2*m + 1, k)", "call NEXT(a, max(m, k)*min(m, k - 1), k)"] {
         let procedure = |n, body: &str| format!("subroutine s{n}(a, m, k)\nreal :: a(*)\n{body}\nend subroutine\n");
@@ -134,18 +147,21 @@ fn lint_passes_preconditions_that_double_with_each_call() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_long_logical_chains() {
     lint_passes("", &format!("l = k == 0 &\n{}.or. k < 0", each(10_000, |n| format!(".or. k == {n} &"))));
     lint_passes("", &format!("l = k > 0 &\n{}.and. l", each(4_000, |n| format!(".and. a(k + {n}) > 0 &"))));
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_nested_equivalences() {
     let operands = each(50, |n| format!(".neqv. k{n} > m) &"));
     lint_passes("", &format!("if ({}l &\n{operands}) error stop", "(".repeat(50)));
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_a_deep_nest_of_forall_constructs() {
     let open = each(4_000, |n| format!("forall (i{n} = 1:m)\na(i0) = a(i{n})"));
     let close = "end forall\n".repeat(4_000);
@@ -153,6 +169,7 @@ fn lint_passes_a_deep_nest_of_forall_constructs() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_a_deep_nest_of_loops() {
     let open = each(4_000, |n| format!("do i{n} = 1, m\na(i0) = a(i0) + next(i{n}, 1)"));
     let stale = "do j = 1, m\na(j) = 0\nend do\ndo i = 1, m\na(j) = a(i)\nend do";
@@ -162,6 +179,7 @@ fn lint_passes_a_deep_nest_of_loops() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_many_preprocessor_branches_with_findings() {
     let branches = each(1_500, |n| format!("#ifdef M{n}\na({}) = 1\n#endif", n + 4));
     let text = format!("subroutine s(a, last)\nreal :: a(3), last(3)\n{branches}last(4) = 0\nend\n");
@@ -170,6 +188,7 @@ fn lint_passes_many_preprocessor_branches_with_findings() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn lint_passes_continued_strings_with_a_huge_line_length() {
     let string = format!("      print *, 'a\n{}     &c'\n", "     &b\n".repeat(20));
     let text = format!("      real last(3)\n{string}      last(4) = 0\n      end\n");

@@ -20,6 +20,8 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::*;
 use rayon::prelude::*;
 
+use crate::common::{round_inputs, round_size};
+
 /// A refactoring of one array.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Refactoring {
@@ -713,6 +715,6 @@ fn refactorings_of_the_corpus_are_followed_and_slips_are_found() {
         }
         comparisons
     };
-    let comparisons: usize = paths.par_iter().map(one).sum();
-    assert!(comparisons > 1000, "{comparisons}");
+    let comparisons: usize = round_inputs(paths).par_iter().map(one).sum();
+    assert!(comparisons as u64 > round_size(1000), "{comparisons}");
 }

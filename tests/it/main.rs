@@ -21,6 +21,7 @@ mod directives;
 mod docs;
 mod edit;
 mod engines;
+mod examples;
 mod expansion;
 mod experiments;
 mod formats;

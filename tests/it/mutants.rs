@@ -27,7 +27,7 @@ use camfort_stencil::spec::ComputationKind;
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use camfort_syntax::{StatementId, Tree};
 
-use crate::common::{fortran_files, is_asked, replaced, root};
+use crate::common::{IS_LONG_ROUND, fortran_files, is_asked, replaced, root, round_inputs, round_size};
 
 /// The kinds of slips.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -298,7 +298,7 @@ fn slips_are_caught_and_hints_undo_them() {
     let folder = std::env::var_os("CAMFORT_MUTANTS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(23);
     let (mut turn, mut shares) = (BTreeMap::new(), BTreeMap::new());
-    let files = fortran_files(&folder);
+    let files = round_inputs(fortran_files(&folder));
     let project = Project::load(&files, SourceOptions::default());
     for path in &files {
         try_file(&project, path, every, &mut turn, &mut shares);
@@ -316,15 +316,19 @@ fn slips_are_caught_and_hints_undo_them() {
         let [one, other] = [false, true].map(|is_access| shares.get(&(slip, is_access)).copied().unwrap_or_default());
         one.plus(other)
     };
-    let offsets = of(Slip::Offset);
-    assert!(offsets.tried >= 20, "{offsets:?}");
     // If an element is read twice, a slip in one of the reads may go unnoticed.
-    assert_eq!(offsets.caught + offsets.absorbed, offsets.tried, "{offsets:?}");
+    for slip in [Slip::Offset, Slip::Variable, Slip::Swap] {
+        assert_eq!(of(slip).caught + of(slip).absorbed, of(slip).tried, "{slip:?}: {:?}", of(slip));
+    }
+    let offsets = of(Slip::Offset);
+    assert!(offsets.tried as u64 >= round_size(20), "{offsets:?}");
+    if !IS_LONG_ROUND {
+        return;
+    }
     assert!(percent(offsets.offered, offsets.caught) >= 90.0, "{offsets:?}");
     let left = of(Slip::LeftSide);
     assert!(percent(left.restored, left.tried) >= 80.0, "{left:?}");
     for slip in [Slip::Variable, Slip::Swap] {
-        assert_eq!(of(slip).caught + of(slip).absorbed, of(slip).tried, "{slip:?}: {:?}", of(slip));
         assert!(percent(of(slip).caught, of(slip).tried) >= 90.0, "{slip:?}: {:?}", of(slip));
         assert!(percent(of(slip).offered, of(slip).tried) >= 85.0, "{slip:?}: {:?}", of(slip));
     }

@@ -15,7 +15,7 @@ use camfort_project::workspace::{Project, SourceOptions};
 use regex::Regex;
 
 use crate::common::random::Random;
-use crate::common::setting;
+use crate::common::{round_size, setting};
 
 /// The size `n` at which loops with a symbolic bound are enumerated. It is large compared with all constants.
 const SIZE: i64 = 250;
@@ -165,7 +165,7 @@ impl Kernel {
 fn percent_reported(is_symbolic: bool) -> u64 {
     let project = Project::load(&[], SourceOptions::default());
     let counter = Regex::new(r"\b[ij] = (n)?([-+]?\d+)?").unwrap();
-    let (mut random, count) = (Random(41), setting("CAMFORT_KERNELS").unwrap_or(400));
+    let (mut random, count) = (Random(41), setting("CAMFORT_KERNELS").unwrap_or(round_size(400)));
     let mut reported = 0;
     for _ in 0..count {
         let kernel = Kernel::random(&mut random, is_symbolic);

@@ -16,7 +16,7 @@ use camfort_source::{SourceForm, Span};
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind, Tree};
 
-use crate::common::{fortran_files, replaced, root};
+use crate::common::{IS_LONG_ROUND, fortran_files, replaced, root, round_inputs};
 
 /// The kinds of edits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -337,7 +337,7 @@ fn try_file(project: &Project, path: &Path, every: usize, turn: &mut BTreeMap<Ki
 fn edits_that_change_no_meaning_raise_no_error() {
     let folder = std::env::var_os("CAMFORT_EDITS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(5);
-    let files = fortran_files(&folder);
+    let files = round_inputs(fortran_files(&folder));
     let project = Project::load(&files, SourceOptions::default());
     let (mut turn, mut wrong) = (BTreeMap::new(), Vec::new());
     for path in &files {
@@ -346,6 +346,7 @@ fn edits_that_change_no_meaning_raise_no_error() {
     for (kind, count) in &turn {
         println!("{kind:?}: {}", count / every);
     }
-    assert!(turn.len() == 6 && turn.values().all(|&count| count > every), "{turn:?}");
+    let tried_kinds = turn.values().filter(|&&count| count > every).count();
+    assert!(if IS_LONG_ROUND { tried_kinds == 6 } else { tried_kinds > 0 }, "{turn:?}");
     assert!(wrong.is_empty(), "{} errors\n{}", wrong.len(), wrong.join("\n"));
 }

@@ -19,6 +19,8 @@ use proptest::prelude::*;
 use crate::common::limited::run_limited;
 use crate::common::timeout::time_limit;
 
+use crate::common::round_size;
+
 fn fixtures() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")
 }
@@ -51,6 +53,7 @@ fn run_text(name: &str, text: impl AsRef<[u8]>) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn kept_files() {
     let mut files: Vec<PathBuf> =
         std::fs::read_dir(fixtures().join("robust")).unwrap().map(|entry| entry.unwrap().path()).collect();
@@ -70,6 +73,7 @@ fn kept_files() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn includes_that_double() {
     let folder = tempfile::tempdir().unwrap();
     let write = |name: String, text: String| std::fs::write(folder.path().join(name), text).unwrap();
@@ -100,6 +104,7 @@ fn many_statements_on_a_line_and_deep_blocks() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn many_definitions_that_reach_many_uses() {
     let count = 20_000;
     let definitions: String = (0..count).map(|n| format!("if (c == {n}) k = i + {n}\n")).collect();
@@ -111,6 +116,7 @@ fn many_definitions_that_reach_many_uses() {
 
 /// If the search gives up, the result must not claim that nothing is read.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn an_abandoned_search_has_a_reason() {
     let (definitions, uses) = ("if (c > 0) x = a(i)\n".repeat(1_500), "b(i) = x\n".repeat(1_500));
     let last = "!= stencil pointed(dim=1) :: a\nb(i) = x\n";
@@ -123,6 +129,7 @@ fn an_abandoned_search_has_a_reason() {
 
 /// Neither unchanged function arguments nor the ordering of roots use up the search budget.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn only_flowing_values_use_the_budget() {
     for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
         let first = format!("do i = 2, n\nt = 0\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
@@ -136,6 +143,7 @@ fn only_flowing_values_use_the_budget() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn deep_associates_of_one_name() {
     let count = 50_000;
     let (open, close) = ("associate (a => a)\nb(i) = a(i)\n".repeat(count), "end associate\n".repeat(count));
@@ -146,6 +154,7 @@ fn deep_associates_of_one_name() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn deep_associates() {
     let count = 50_000;
     let open: String = (0..count).map(|n| format!("associate (x{n} => a({n} + 1))\n")).collect();
@@ -172,6 +181,7 @@ fn deep_ifs() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_long_line() {
     let printed = run_text("long.f90", crate::large_inputs::long_line(1_000_000));
     assert!(printed.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: a"), "{printed}");
@@ -202,6 +212,7 @@ fn random_bytes() {
 
 /// Tests every input shape that once scaled badly, at a size that exposes cubic time.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn odd_shapes() {
     for (name, text) in crate::large_inputs::all(300) {
         let extension = if text.contains("#define") || text.contains("#if") { "F90" } else { "f90" };
@@ -210,6 +221,7 @@ fn odd_shapes() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn odd_shapes_have_obligations() {
     let folder = tempfile::tempdir().unwrap();
     let calls: String = (0..1_000).map(|it| format!("if (m > {it}) then\ncall t(m, k)\nend if\n")).collect();
@@ -301,7 +313,7 @@ fn apply(bytes: &mut Vec<u8>, (at, removed, inserted): &Change) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: round_size(300) as u32, ..ProptestConfig::default() })]
 
     /// In both source forms, the analysis must end, every span must be valid, and insertion must be reversible.
     #[test]
@@ -345,6 +357,7 @@ fn function_chain(count: usize, expression: &str) -> String {
 
 /// Each function is summarised once, however many call paths lead to it.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn functions_that_call_the_one_below_twice() {
     run_text("chain.f90", function_chain(65, "g(a, i) + g(a, i)"));
     run_text("chain.f90", function_chain(2_000, "g(a, i) + g(a, i)"));

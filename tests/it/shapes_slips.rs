@@ -28,7 +28,7 @@ use camfort_syntax::{
     StatementKind, Tree,
 };
 
-use crate::common::{fortran_files, is_asked, replaced, root};
+use crate::common::{IS_LONG_ROUND, fortran_files, is_asked, replaced, root, round_inputs};
 
 /// The kinds of slips.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -408,7 +408,7 @@ fn try_file(
 fn slips_are_found() {
     let folder = std::env::var_os("CAMFORT_SLIPS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(6);
-    let files = fortran_files(&folder);
+    let files = round_inputs(fortran_files(&folder));
     let project = Project::load(&files, SourceOptions::default());
     let sessions = Sessions::new(&project);
     let (mut turn, mut shares) = (BTreeMap::new(), BTreeMap::new());
@@ -422,6 +422,9 @@ fn slips_are_found() {
     }
     let of = |slip: Slip| shares.get(&slip).copied().unwrap_or_default();
     let (swaps, wider) = (of(Slip::SwapWhole), of(Slip::LoopWider));
+    if !IS_LONG_ROUND {
+        return assert!(wider.found > 0, "{wider:?}");
+    }
     assert!(swaps.tried >= 4 && percent(swaps.found, swaps.tried) >= 90.0, "{swaps:?}");
     assert!(wider.tried >= 50 && percent(wider.found, wider.tried) >= 50.0, "{wider:?}");
 }

@@ -175,6 +175,7 @@ fn the_survey_agrees_with_inference() {
 
 /// Every file can be surveyed, whatever it contains, and its tables add up.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_file_has_a_survey() {
     let files = fortran_files(&root().join("tests/fixtures"));
     assert!(files.len() > 150, "{} files", files.len());

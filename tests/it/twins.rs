@@ -59,6 +59,7 @@ fn a_subscript_that_is_written_through_another_scalar_gets_no_fix() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn one_slip_is_found_among_thousands_of_siblings() {
     let line = |slot: usize| {
         format!("total({slot}) = total({slot}) + rate*sample({})\n", if slot == 9_000 { slot - 1 } else { slot })

@@ -9,14 +9,15 @@ mod generate;
 
 use std::process::Command;
 
-use crate::common::{Folder, compiled_with_checks, setting};
+use crate::common::{Folder, compiled_with_checks, round_size, setting};
 use crate::data_random::Random;
 
 /// The number of data files for each program.
 const DATA_FILES: usize = 6;
 
 pub fn errors_in_data_make_random_programs_fail() {
-    let (first, programs) = (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_INPUTS").unwrap_or(100));
+    let (first, programs) =
+        (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_INPUTS").unwrap_or(round_size(100)));
     let (mut passing, mut failing, mut found, mut wrong) = (0, 0, 0, Vec::new());
     for seed in first..first + programs {
         let mut random = Random::new(seed);

@@ -19,7 +19,7 @@ mod statements;
 
 use crate::common::evaluate::Environment;
 use crate::common::random::Random;
-use crate::common::{Folder, setting};
+use crate::common::{Folder, round_size, setting};
 use judge::{Figures, said};
 use program::Program;
 use serde_json::Value;
@@ -32,7 +32,8 @@ const VALUES: usize = 8;
 const FATAL: &str = r#"requires.fatal = ["oracle_fatal", "oracle_report(2 = 3)"]"#;
 
 pub fn what_is_required_decides_whether_programs_fail() {
-    let (first, programs) = (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_REQUIRES").unwrap_or(60));
+    let (first, programs) =
+        (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_REQUIRES").unwrap_or(round_size(60)));
     let mut figures = Figures::default();
     for start in (first..first + programs).step_by(TOGETHER as usize) {
         together(start..(start + TOGETHER).min(first + programs), &mut figures);

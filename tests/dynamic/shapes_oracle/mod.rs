@@ -24,7 +24,7 @@ mod run;
 mod scope;
 mod verdicts;
 
-use crate::common::setting;
+use crate::common::{round_size, setting};
 use generate::SIZES;
 use judge::{Figures, judge};
 use program::Program;
@@ -35,7 +35,7 @@ use verdicts::{Verdicts, Word, verdicts};
 const TOGETHER: u64 = 20;
 
 pub fn what_is_said_of_shapes_is_what_happens() {
-    let (first, programs) = (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_SHAPES").unwrap_or(60));
+    let (first, programs) = (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_SHAPES").unwrap_or(round_size(60)));
     let mut figures = Figures::default();
     for start in (first..first + programs).step_by(TOGETHER as usize) {
         together(start..(start + TOGETHER).min(first + programs), &mut figures);

@@ -14,7 +14,7 @@ use std::fmt::Write;
 use std::ops::Range;
 use std::process::Command;
 
-use crate::common::{Folder, setting};
+use crate::common::{Folder, round_size, setting};
 use generate::{RandomProgram, SUPPORT};
 
 /// The number of programs that are compiled together.
@@ -42,7 +42,8 @@ struct Figures {
 }
 
 pub fn undefined_values_stop_random_programs() {
-    let (first, count) = (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_UNDEFINED").unwrap_or(BATCH));
+    let (first, count) =
+        (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_UNDEFINED").unwrap_or(round_size(BATCH)));
     let mut figures = Figures::default();
     for start in (first..first + count).step_by(BATCH as usize) {
         try_batch(start..(start + BATCH).min(first + count), &mut figures);

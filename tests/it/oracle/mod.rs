@@ -21,8 +21,10 @@ mod storage;
 use judge::judge;
 use kernel::{Kernel, Style, kernel};
 
+use crate::common::round_size;
+
 /// Kernels per run and style; each is tried in both forms.
-const KERNELS: u64 = 2_000;
+const KERNELS: u64 = round_size(2_000);
 
 #[test]
 fn inference_recovers_the_generated_reads() {
