@@ -5,7 +5,7 @@
 //!
 //! Read the modules in this order, because each builds on those before it:
 //!
-//! 1. [`names`] resolves each name to a symbol, with its type and shape.
+//! 1. [`names`] resolves each name to a symbol, and gives the type, kind and rank of each expression.
 //! 2. [`flow`] builds the control flow graph of a unit, with its loops and reaching definitions.
 //! 3. [`procedures`] computes the side effects of statements and procedures.
 //! 4. [`sums`] converts an integer expression to a linear sum.

@@ -110,7 +110,7 @@ impl ObligationCollector {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
             ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
             ExpressionKind::Unary(operator, inner) => {
-                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.is_derived(inner);
+                let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.context().is_derived(inner);
                 let shape = self.shape(point, inner);
                 self.defined_operation(point, inner);
                 shape.filter(|_| !is_defined)
@@ -169,7 +169,7 @@ impl ObligationCollector {
 
     fn operations(&mut self, point: &mut Point<'_, '_>, operations: &Operations) -> Extents {
         // On arrays, `//` is usually a defined operation too.
-        let is_defined = point.has_defined_operation(operations)
+        let is_defined = point.context().has_defined_operation(operations)
             || operations.rest.iter().any(|(operator, _)| *operator == BinaryOperator::Concatenate);
         let mut result = self.shape(point, &operations.first);
         let mut before = Vec::new();

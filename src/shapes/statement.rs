@@ -186,7 +186,7 @@ impl ObligationCollector {
         let left = self.shape(point, &target_expression);
         self.masked_by_construct(point, &left, &target_text, span);
         self.defined_operation(point, value);
-        if takes_shape(point, target) || point.is_defined_assignment(target, value) {
+        if takes_shape(point, target) || point.context().is_defined_assignment(target, value) {
             return;
         }
         // The compiler rejects an array that is assigned to a scalar.

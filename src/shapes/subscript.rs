@@ -96,7 +96,7 @@ impl ObligationCollector {
             Some([extent]) => {
                 if let ExpressionKind::ArrayConstructor { values, .. } = &index.kind {
                     for value in values {
-                        if is_scalar(point, value) {
+                        if point.context().is_scalar(value) {
                             self.within_bounds(point, value, dimension, about);
                         }
                     }
@@ -106,7 +106,7 @@ impl ObligationCollector {
             Some([]) => {}
             Some(_) => return None,
             // An element of an array, or the value of a function.
-            None if is_scalar(point, index) => {}
+            None if point.context().is_scalar(index) => {}
             None => return None,
         }
         self.within_bounds(point, index, dimension, about);
@@ -205,32 +205,6 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBo
 fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
     let is_section = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
     is_section && point.symbol(array).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_doubtful)
-}
-
-/// Returns whether an expression is known to be a scalar.
-fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
-    if let ExpressionKind::Reference(reference) = &expression.kind
-        && let Some((function, _)) = point.context().intrinsic(reference)
-    {
-        return function.shape == camfort_syntax::intrinsics::ResultShape::Scalar;
-    }
-    match &expression.kind {
-        ExpressionKind::Binary(operations) => operations.operands().all(|operand| is_scalar(point, operand)),
-        ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => is_scalar(point, inner),
-        ExpressionKind::Literal(_)
-        | ExpressionKind::Complex(_)
-        | ExpressionKind::Reference(_)
-        | ExpressionKind::Substring(..)
-        | ExpressionKind::ArrayConstructor { .. }
-        | ExpressionKind::ImpliedDo(_)
-        | ExpressionKind::Conditional(..)
-        | ExpressionKind::PercentFunction(..)
-        | ExpressionKind::Nil
-        | ExpressionKind::Star
-        | ExpressionKind::Repeat(..) => {
-            point.unit.code.resolved.rank(point.unit.code.tree, point.statement, expression) == Some(0)
-        }
-    }
 }
 
 /// The context of one subscript: its array, its source spans and its dimension.

@@ -2,7 +2,8 @@
 
 use camfort_project::program::InitialValues;
 use camfort_semantics::names::{
-    BaseType, Bounds, PartClass, Resolved, ScopeId, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId,
+    BaseType, Bounds, ExpressionContext, PartClass, Resolved, ScopeId, Shape, Symbol, SymbolId, SymbolKind, SymbolType,
+    TypeId,
 };
 use camfort_source::{SourceNote, Span, limits};
 use camfort_syntax::{
@@ -273,7 +274,7 @@ impl<'t> Lowering<'t> {
         match literal.kind {
             LiteralKind::Integer(Some(value)) => DataExpression::integer(value),
             LiteralKind::Logical(value) => DataExpression::logical(value),
-            LiteralKind::Real => self.real(at, text).map_or(DataExpression::Unknown, DataExpression::Constant),
+            LiteralKind::Real => self.real(at, literal).map_or(DataExpression::Unknown, DataExpression::Constant),
             LiteralKind::Character => string_contents(text)
                 .map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(text.as_bytes()))),
             LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
@@ -281,21 +282,10 @@ impl<'t> Lowering<'t> {
     }
 
     /// Lowers a real literal of kind 4 or 8.
-    fn real(&self, at: StatementId, text: &str) -> Option<Value> {
-        let (digits, kind) = match text.split_once('_') {
-            None if text.contains(['d', 'D']) => (text, 8),
-            None if text.contains(['q', 'Q']) => return None,
-            None => (text, 4),
-            Some((digits, kind)) => {
-                let named = || {
-                    let symbol = self.resolved.symbol_at(at, self.tree.names.get(kind)?)?;
-                    if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
-                };
-                (digits, kind.parse().ok().or_else(named)?)
-            }
-        };
-        let digits = digits.replace(['d', 'D'], "e");
-        match kind {
+    fn real(&self, statement: StatementId, literal: &Literal) -> Option<Value> {
+        let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement };
+        let digits = self.text(literal.text).split('_').next()?.replace('d', "e");
+        match context.literal_type(literal)?.kind.bytes()? {
             4 => Some(Value::Real(f64::from(digits.parse::<f32>().ok()?), 4)),
             8 => Some(Value::Real(digits.parse().ok()?, 8)),
             _ => None,

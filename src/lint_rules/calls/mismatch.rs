@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Severity, paths};
-use camfort_semantics::names::{BaseType, Symbol, SymbolKind};
+use camfort_semantics::names::{ExpressionType, Symbol, SymbolKind, TypeCategory, TypeKind};
 use camfort_syntax::forms::as_name;
 use camfort_syntax::intrinsics::{MPI, NETCDF};
 use camfort_syntax::{Expression, ExpressionKind};
@@ -13,7 +13,7 @@ use super::call::ResolvedCall;
 use super::reasons::CallReason;
 use super::rules::{ARGUMENT_COUNT, ARGUMENT_TYPE};
 use super::signature::{DummyUsage, Signature, SignatureDummy};
-use super::types::{ArgumentType, FileTypes, TypeKind};
+use super::types::FileTypes;
 use crate::context::MentionContext;
 
 /// Returns the most severe mismatch between a call and an external procedure.
@@ -57,17 +57,17 @@ fn mismatch(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> 
     Some(finding)
 }
 
-fn differ(one: ArgumentType, other: ArgumentType) -> bool {
-    one.base != other.base || one.bytes().zip(other.bytes()).is_some_and(|(one, other)| one != other)
+fn differ(one: ExpressionType, other: ExpressionType) -> bool {
+    one.category != other.category || one.kind.bytes().zip(other.kind.bytes()).is_some_and(|(one, other)| one != other)
 }
 
 /// Returns the reason why a value of one type may be read correctly as another type.
-fn tolerance(call: &ResolvedCall<'_, '_>, one: ArgumentType, other: ArgumentType) -> Option<CallReason> {
-    if one.base != other.base {
-        return (!one.base.is_data() && !other.base.is_data()).then_some(CallReason::SameBits);
+fn tolerance(call: &ResolvedCall<'_, '_>, one: ExpressionType, other: ExpressionType) -> Option<CallReason> {
+    if one.category != other.category {
+        return (!one.category.is_data() && !other.category.is_data()).then_some(CallReason::SameBits);
     }
     let is_promotion = (one.kind.min(other.kind), one.kind.max(other.kind)) == (TypeKind::Default, TypeKind::Bytes(8));
-    (is_promotion && (!one.base.is_data() || call.file.signatures.may_promote_reals))
+    (is_promotion && (!one.category.is_data() || call.file.signatures.may_promote_reals))
         .then_some(CallReason::PromotedKind)
 }
 
@@ -100,15 +100,17 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
     let is_zero =
         matches!(&actual.kind, ExpressionKind::Literal(it) if names.text(it.text).chars().all(|c| "0.de+".contains(c)));
     let is_array = symbol.is_some_and(|symbol| symbol.shape.is_some());
-    let is_reinterpreted = given.base != expected.base && (symbol.is_some() || given.base == BaseType::Character);
-    let has_room = given.bytes() >= expected.bytes();
+    let is_reinterpreted =
+        given.category != expected.category && (symbol.is_some() || given.category == TypeCategory::Character);
+    let has_room = given.kind.bytes() >= expected.kind.bytes();
     let is_narrowed = !dummy.is_array && !dummy.is_assigned && has_room;
     let result_fits =
-        dummy.is_assigned && has_room && !matches!(expected.base, BaseType::Character | BaseType::Complex);
+        dummy.is_assigned && has_room && !matches!(expected.category, TypeCategory::Character | TypeCategory::Complex);
     let is_passed_on = dummy.usage == DummyUsage::PassedOn;
-    let is_buffer = is_array && (is_storage || expected.base == BaseType::Character) || dummy.is_array && is_passed_on;
-    let is_real_part =
-        given.base == BaseType::Complex && !differ(ArgumentType { base: BaseType::Real, ..given }, expected);
+    let is_buffer =
+        is_array && (is_storage || expected.category == TypeCategory::Character) || dummy.is_array && is_passed_on;
+    let is_real_part = given.category == TypeCategory::Complex
+        && !differ(ExpressionType { category: TypeCategory::Real, ..given }, expected);
     let reason = if dummy.usage == DummyUsage::Unused {
         Some(CallReason::UnusedArgument)
     } else if is_reinterpreted && (dummy.is_array || is_passed_on) || is_buffer {
@@ -117,7 +119,7 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
         Some(CallReason::Placeholder)
     } else if is_storage && result_fits && call.is_ignored(actual) {
         Some(CallReason::IgnoredResult)
-    } else if is_narrowed && (is_zero || is_real_part || !given.base.is_data() && !expected.base.is_data()) {
+    } else if is_narrowed && (is_zero || is_real_part || !given.category.is_data() && !expected.category.is_data()) {
         Some(CallReason::SameBits)
     } else {
         tolerance(call, given, expected)
@@ -140,7 +142,7 @@ fn is_only_passed(call: &ResolvedCall<'_, '_>, symbol: &Symbol) -> bool {
 fn scalar_for_array(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
     let passed_extent = || call.value(call.site.arguments.get(dummy.sized_by?)?.expression()?)?.as_constant();
     let extent = dummy.extent.or_else(passed_extent).filter(|&extent| extent > 1)?;
-    call.file.types.of_expression(call.site.statement, actual).filter(|it| it.base != BaseType::Character)?;
+    call.file.types.of_expression(call.site.statement, actual).filter(|it| it.category != TypeCategory::Character)?;
     // Like an array element, these scalars may stand for the storage that follows them.
     let is_alone = |it: &Symbol| it.is_scalar_variable() && !(it.is_dummy || it.in_common || it.equivalenced);
     let is_scalar = matches!(actual.kind, ExpressionKind::Literal(_))

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_project::workspace::{FileView, ResultCache};
-use camfort_semantics::names::{BaseType, SymbolKind};
+use camfort_semantics::names::{ExpressionType, SymbolKind, TypeCategory, TypeKind};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_syntax::forms::as_name;
 use camfort_syntax::visit::{Access, walk_references};
@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::optional::{OptionalUse, unguarded_uses};
-use super::types::{ArgumentType, FileTypes, TypeKind};
+use super::types::FileTypes;
 use crate::context::{FileContext, ProcedureContext};
 
 /// A project may promote default REAL if more than one in this number of its real dummy arguments has that kind.
@@ -36,7 +36,7 @@ pub(crate) struct SignatureDummy {
     /// Whether a statement of the procedure itself defines the argument.
     pub is_assigned: bool,
     pub(super) usage: DummyUsage,
-    pub(super) type_: Option<ArgumentType>,
+    pub(super) type_: Option<ExpressionType>,
     pub(super) is_array: bool,
     /// The first extent, if it is constant.
     pub(super) extent: Option<i64>,
@@ -55,7 +55,7 @@ pub(crate) struct Signature {
     pub(super) module: Option<String>,
     pub(super) name: String,
     pub(super) is_function: bool,
-    pub(super) result: Option<ArgumentType>,
+    pub(super) result: Option<ExpressionType>,
     pub(super) optional_uses: Vec<OptionalUse>,
 }
 
@@ -163,7 +163,7 @@ impl ProgramSignatures {
             }
         }
         let types = by_name.values().flatten().flat_map(|it| &it.dummies).filter_map(|dummy| dummy.type_);
-        let reals = types.filter(|type_| type_.base == BaseType::Real);
+        let reals = types.filter(|type_| type_.category == TypeCategory::Real);
         let defaults = reals.clone().filter(|type_| type_.kind == TypeKind::Default).count();
         ProgramSignatures { may_promote_reals: defaults * PROMOTION_RATIO > reals.count(), by_name }
     }

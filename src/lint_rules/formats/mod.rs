@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Example, Finding, Harm, Level, Location, Rule};
 use camfort_project::program::InitialValues;
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind, TypeCategory};
 use camfort_source::limits;
 use camfort_syntax::format::{EditDescriptor, FormatItem, FormatSpecification};
 use camfort_syntax::forms::{as_name, unparenthesised};
@@ -21,7 +21,6 @@ use camfort_syntax::{
 use rustc_hash::FxHashMap;
 
 use crate::{Family, context::FileContext};
-use items::{ItemReader, ItemType};
 
 /// The rules for formats. They are registered as part of [`crate::calls::RULES`].
 const RULES: &[&Rule] = &[&FORMAT_MISMATCH];
@@ -91,11 +90,13 @@ impl Family for Formats {
             } else {
                 (constant_text(tree, format, &|name| named(id, name))?, format.span)
             };
-            let (format, reader) = (FormatSpecification::parse(&text)?, ItemReader { tree, names, statement: id });
-            let mismatch = |is_strict| FormatControl::new(&format, reader, is_strict).list(&transfer.items, [0].into());
+            let (format, context) =
+                (FormatSpecification::parse(&text)?, ExpressionContext { tree, resolved: names, statement: id });
+            let mismatch =
+                |is_strict| FormatControl::new(&format, context, is_strict).list(&transfer.items, [0].into());
             let strict = mismatch(true).err()?;
             let Mismatch { item, type_, letter } = mismatch(false).err().unwrap_or(strict);
-            let (quoted, type_) = (expression_text(item, &tree.names, Style::Fortran), type_.keyword());
+            let quoted = expression_text(item, &tree.names, Style::Fortran);
             let descriptor = letter.map_or("missing".to_owned(), |it| char::from(it).to_uppercase().to_string());
             let message =
                 format!("'{}' is {type_}, but its edit descriptor is {descriptor}", quoted.trim_matches('\''));
@@ -145,7 +146,7 @@ fn constant_text(tree: &Tree, expression: &Expression, named: &dyn Fn(Name) -> O
 /// An item, and the letter of a descriptor that does not fit it.
 struct Mismatch<'t> {
     item: &'t Expression,
-    type_: ItemType,
+    type_: TypeCategory,
     letter: Option<u8>,
 }
 
@@ -155,7 +156,7 @@ type Progress<'t> = Result<Positions, Mismatch<'t>>;
 
 /// The state of the comparison of one item list with its format.
 struct FormatControl<'t> {
-    reader: ItemReader<'t>,
+    context: ExpressionContext<'t>,
     /// The letters of the data edit descriptors, with repeats expanded.
     letters: Vec<u8>,
     /// The index in `letters` that follows the last one.
@@ -166,7 +167,7 @@ struct FormatControl<'t> {
 }
 
 impl<'t> FormatControl<'t> {
-    fn new(format: &FormatSpecification, reader: ItemReader<'t>, is_strict: bool) -> Self {
+    fn new(format: &FormatSpecification, context: ExpressionContext<'t>, is_strict: bool) -> Self {
         // Control never leaves an unlimited group.
         let unlimited = format.items.iter().position(|item| item.repeat.is_none());
         let mut letters = expanded(&format.items[..unlimited.map_or(format.items.len(), |at| at + 1)]);
@@ -175,18 +176,20 @@ impl<'t> FormatControl<'t> {
             // G fits every type, so it stands for the rest of the format.
             (letters[MAX_DESCRIPTORS], reversion) = (b'g', MAX_DESCRIPTORS);
         }
-        FormatControl { reader, letters, reversion, is_strict, comparisons: 0 }
+        FormatControl { context, letters, reversion, is_strict, comparisons: 0 }
     }
 
     fn list(&mut self, items: &'t [Expression], start: Positions) -> Progress<'t> {
         items.iter().map(unparenthesised).try_fold(start, |positions, item| {
             if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                let trips = self.reader.trip_count(implied);
+                let trips = items::trip_count(self.context, implied);
                 return self.repeat(trips, positions, &|control, from| control.list(&implied.items, from));
             }
-            let (type_, size) = self.reader.type_and_size(item);
+            let (type_, size) =
+                (self.context.type_of(item).map(|type_| type_.category), items::size(self.context, item));
             // An item of unknown type may be a structure with any number of values.
-            let count = type_.zip(size).and_then(|(it, size)| size.checked_mul(1 + i64::from(it == ItemType::Complex)));
+            let count =
+                type_.zip(size).and_then(|(it, size)| size.checked_mul(1 + i64::from(it == TypeCategory::Complex)));
             self.repeat(count, positions, &|control, from| control.value(item, type_, &from))
         })
     }
@@ -213,9 +216,10 @@ impl<'t> FormatControl<'t> {
     }
 
     /// Transfers one value of an item.
-    fn value(&self, item: &'t Expression, type_: Option<ItemType>, from: &Positions) -> Progress<'t> {
-        let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(ItemType::Integer);
-        let accepts = |&letter: &u8| type_.is_none_or(|it| it.fits(letter)) || !self.is_strict && is_tolerated(letter);
+    fn value(&self, item: &'t Expression, type_: Option<TypeCategory>, from: &Positions) -> Progress<'t> {
+        let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(TypeCategory::Integer);
+        let accepts =
+            |&letter: &u8| type_.is_none_or(|type_| can_edit(letter, type_)) || !self.is_strict && is_tolerated(letter);
         let fitting = from.iter().filter(|&&at| self.letters.get(at).is_some_and(accepts));
         let next: Positions =
             fitting.map(|at| if at + 1 < self.letters.len() { at + 1 } else { self.reversion }).collect();
@@ -223,6 +227,17 @@ impl<'t> FormatControl<'t> {
             Some((type_, &at)) => Err(Mismatch { item, type_, letter: self.letters.get(at).copied() }),
             None => Ok(next),
         }
+    }
+}
+
+/// Tests whether the descriptor with this letter can edit a type. Compilers accept B, O and Z for every type.
+fn can_edit(letter: u8, type_: TypeCategory) -> bool {
+    match letter {
+        b'i' => type_ == TypeCategory::Integer,
+        b'f' | b'e' | b'd' => matches!(type_, TypeCategory::Real | TypeCategory::Complex),
+        b'l' => type_ == TypeCategory::Logical,
+        b'a' => type_ == TypeCategory::Character,
+        _ => true,
     }
 }
 

@@ -4,7 +4,8 @@ use std::cell::LazyCell;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolKind};
+use camfort_semantics::names::TypeCategory::{Character, Complex, Real};
+use camfort_semantics::names::{ExpressionContext, ExpressionType, Resolved, Symbol, SymbolKind};
 use camfort_syntax::forms::{as_name, as_reference, form};
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, Tree};
@@ -13,8 +14,7 @@ use rustc_hash::FxHashSet;
 use super::facts::{Keys, key};
 use super::rules::{MPI_COUNT, MPI_DATATYPE, MpiReason};
 use super::transfers::{Datatype, Operand, Transfer, Transfers};
-use crate::formats::items::ItemReader;
-use crate::formats::items::ItemType::{self, Character, Complex, Real};
+use crate::formats::items;
 
 /// The maximum number of statements before a message that are searched for a call that fills its buffer.
 const MAX_PREPARATION: usize = 8;
@@ -49,7 +49,7 @@ struct Message<'t> {
     buffer: &'t Expression,
     reference: &'t Reference,
     symbol: &'t Symbol,
-    type_: ItemType,
+    type_: ExpressionType,
     elements: Option<i64>,
     /// The ways in which the callee may transfer the buffer.
     ways: Vec<(Transfer, Datatype)>,
@@ -95,16 +95,15 @@ impl<'t> CallSite<'t> {
             };
             ways.extend(all.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
         }
-        let (type_, elements) =
-            ItemReader { tree: self.tree, names: self.names, statement: self.id }.type_and_size(buffer);
-        Some(Message { buffer, reference, symbol, type_: type_?, elements, ways })
+        let context = ExpressionContext { tree: self.tree, resolved: self.names, statement: self.id };
+        let (type_, elements) = (context.type_of(buffer)?, items::size(context, buffer));
+        Some(Message { buffer, reference, symbol, type_, elements, ways })
     }
 
     fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
-        let Message { reference, symbol, type_, ref ways, .. } = *message;
+        let Message { reference, symbol, ref ways, .. } = *message;
         let declared = self.names.type_of(self.tree, self.id, reference)?;
-        let is_double = matches!(declared.base, BaseType::DoublePrecision | BaseType::DoubleComplex);
-        let kind = if is_double { Some(8) } else { declared.kind };
+        let (type_, kind) = (message.type_.category, message.type_.kind.stated_bytes());
         // A complex number may be sent as two reals, and two reals as a complex number.
         let part = |type_| if type_ == Complex { Real } else { type_ };
         let fits = |(name, other, bytes): Datatype| {
@@ -121,8 +120,7 @@ impl<'t> CallSite<'t> {
         if is_explicit && is_fixed || count == Some(0) || ways.iter().any(|&(_, datatype)| fits(datatype)) {
             return None;
         }
-        let type_text = type_.keyword() + &kind.map_or(String::new(), |kind| format!("({kind})"));
-        let fault = format!("is {type_text}, but is transferred as {}", name.to_uppercase());
+        let fault = format!("is {}, but is transferred as {}", message.type_, name.to_uppercase());
         let mut finding = self.finding(&MPI_DATATYPE, message, &fault, transfer.datatype);
         let (sent, bounds) = (size(other, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
         let is_ratio = |factor| self.names.constant(self.tree, self.id, factor) == Some(own / sent);

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_semantics::names::external::MPI_DATATYPES;
+use camfort_semantics::names::{SymbolType, TypeCategory};
 use rustc_hash::FxHashMap;
 
 use super::facts::{Call, Key, ProcedureFacts, key};
-use crate::formats::items::ItemType;
 
 /// The maximum number of wrappers around an MPI call, and of copies of a datatype, that are followed.
 const MAX_DEPTH: usize = 4;
@@ -30,12 +30,12 @@ const SIGNATURES: &[(&str, &str)] = &[
 ];
 
 /// A predefined datatype: its name, its type, and the bytes in one number, or in one part of a complex number.
-pub(super) type Datatype = (&'static str, ItemType, i64);
+pub(super) type Datatype = (&'static str, TypeCategory, i64);
 
 /// Returns the predefined datatype that a key stands for.
 fn predefined(name: Key) -> Option<Datatype> {
     let &(text, base, bytes) = MPI_DATATYPES.iter().find(|(text, ..)| key(text) == name)?;
-    Some((text, ItemType::new(base)?, bytes))
+    Some((text, SymbolType::plain(base).intrinsic()?.category, bytes))
 }
 
 /// The source of an argument of an MPI call, as the caller of a procedure sees it.

@@ -1,10 +1,9 @@
 //! Recognises the assignments of a reduction, such as `s = s + x`, `s = max(s, x)` and `if (x > s) s = x`.
 
-use camfort_semantics::names::PartClass;
+use camfort_semantics::names::{ExpressionContext, PartClass, TypeCategory};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
-use camfort_syntax::forms::{form, unparenthesised};
-use camfort_syntax::intrinsics::{self, ResultType};
-use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, StatementKind};
+use camfort_syntax::forms::form;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
 
 use super::file::ParallelFile;
 use super::nest::ConstructNest;
@@ -87,22 +86,8 @@ fn identifier(operator: &BinaryOperator) -> Option<&'static str> {
 }
 
 /// Tests whether a numeric expression certainly has type INTEGER.
-#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown type")]
-fn is_integer(file: &ParallelFile<'_>, id: StatementId, expression: &Expression) -> bool {
-    let is_integer = |operand| is_integer(file, id, operand);
-    match &unparenthesised(expression).kind {
-        ExpressionKind::Literal(literal) => matches!(literal.kind, LiteralKind::Integer(_)),
-        ExpressionKind::Unary(_, operand) => is_integer(operand),
-        ExpressionKind::Binary(operations) => operations.operands().all(is_integer),
-        ExpressionKind::Reference(reference) => {
-            if file.resolved.classify(file.tree, id, reference).last() != Some(&PartClass::Intrinsic) {
-                return file.resolved.type_of(file.tree, id, reference).is_some_and(|type_| type_.is_integer());
-            }
-            let result = intrinsics::function(file.tree.names.text(reference.parts[0].name.name)).map(|row| row.result);
-            let first = reference.arguments().find_map(|argument| argument.expression());
-            result == Some(ResultType::Integer)
-                || result == Some(ResultType::OfArgument) && first.is_some_and(is_integer)
-        }
-        _ => false,
-    }
+fn is_integer(file: &ParallelFile<'_>, statement: StatementId, expression: &Expression) -> bool {
+    let context = ExpressionContext { tree: file.tree, resolved: file.resolved, statement };
+    let type_ = context.type_assuming(expression, &|reference| context.apparent_type(reference));
+    type_.is_some_and(|type_| type_.category == TypeCategory::Integer)
 }

@@ -3,7 +3,7 @@
 //! First the modules of every file are [summarised](summarise) as owned data, and the summaries are combined into one
 //! [`ModuleIndex`]. Then each file is [resolved](resolve()) independently, in parallel. The result, [`Resolved`], gives
 //! the [`Symbol`] of each name, the [`PartClass`] of each part of a reference, and the value of each integer constant
-//! expression.
+//! expression. An [`ExpressionContext`] adds the type, kind and rank of the expressions of one statement.
 //!
 //! - *scope*: a program unit, a construct with its own names, or a derived type;
 //! - *host association*: a contained scope sees the names of its host;
@@ -15,7 +15,7 @@
 //! The steps have one file each: `scopes`, `declare` (declarations), `summary`, `index` and `namesakes` (modules),
 //! `resolve` and `evidence` (symbols), `components` (undeclared types), `classify` (references), `doubt` (dependence on
 //! missing declarations), `generic` and `dispatch` (the procedures of generic names and of bindings), `operators`
-//! (defined operations and assignments).
+//! (defined operations and assignments), `typing` (the types and ranks of expressions).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -34,6 +34,7 @@ mod doubt;
 mod dump;
 mod entity;
 mod evidence;
+mod expression;
 pub mod external;
 mod generic;
 pub mod index;
@@ -46,6 +47,7 @@ mod resolved;
 mod scopes;
 mod summary;
 pub mod symbol;
+mod typing;
 mod unseen;
 
 #[cfg(test)]
@@ -57,14 +59,16 @@ pub use classify::PartClasses;
 pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
 pub use dispatch::SpecificBinding;
 pub use doubt::Doubt;
+pub use expression::ExpressionContext;
 pub use generic::{Specific, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
 pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
-pub use operators::{OperandTypes, OperatorName};
+pub use operators::OperatorName;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
 pub use summary::fingerprint;
 pub use symbol::*;
+pub use typing::{ExpressionType, ReferenceTypes, TypeCategory, TypeKind};
 
 use camfort_syntax::Tree;
 

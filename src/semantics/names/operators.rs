@@ -1,13 +1,15 @@
 //! Recognises defined operations and assignments by the types of their operands. Only the combinations in tables 10.2
 //! and 10.8 are intrinsic.
 
+use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, LiteralKind, Name, NameTable, Operations, Reference, StatementId, Tree,
-    UnaryOperator,
+    BinaryOperator, Expression, ExpressionKind, Name, NameTable, Operations, Reference, UnaryOperator,
 };
 
-use super::resolved::Resolved;
+use super::expression::ExpressionContext;
 use super::symbol::{BaseType, PartClass};
+use super::typing::ExpressionType;
+use super::typing::TypeCategory::{Character, Complex, Integer, Logical, Real};
 
 /// A group of types that can be mixed in intrinsic operations and assignments.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -18,18 +20,17 @@ enum TypeFamily {
     Derived,
 }
 
-/// The types of the operands in one statement.
-#[derive(Clone, Copy)]
-pub struct OperandTypes<'t> {
-    /// The syntax tree of the file.
-    pub tree: &'t Tree,
-    /// The resolved names of the file.
-    pub resolved: &'t Resolved,
-    /// The statement that contains the operands.
-    pub statement: StatementId,
+impl From<ExpressionType> for TypeFamily {
+    fn from(type_: ExpressionType) -> Self {
+        match type_.category {
+            Integer | Real | Complex => TypeFamily::Numeric,
+            Logical => TypeFamily::Logical,
+            Character => TypeFamily::Character,
+        }
+    }
 }
 
-impl OperandTypes<'_> {
+impl ExpressionContext<'_> {
     /// Returns whether an assignment is certainly a defined assignment.
     pub fn is_defined_assignment(&self, target: &Reference, value: &Expression) -> bool {
         match (self.family_of_reference(target), self.family(value)) {
@@ -72,30 +73,17 @@ impl OperandTypes<'_> {
         self.family(expression) == Some(TypeFamily::Derived)
     }
 
-    /// Returns the type family of an expression, if it is evident. Operations are assumed to be intrinsic.
+    /// Returns the type family of an expression, if it is evident. Operations are assumed to be intrinsic, so their
+    /// operands are not visited.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the type decides for any other expression")]
     fn family(&self, expression: &Expression) -> Option<TypeFamily> {
-        match &expression.kind {
-            ExpressionKind::Literal(literal) => match literal.kind {
-                LiteralKind::Integer(_) | LiteralKind::Real => Some(TypeFamily::Numeric),
-                LiteralKind::Logical(_) => Some(TypeFamily::Logical),
-                LiteralKind::Character => Some(TypeFamily::Character),
-                LiteralKind::Boz | LiteralKind::Hollerith => None,
-            },
-            ExpressionKind::Complex(_) => Some(TypeFamily::Numeric),
-            ExpressionKind::Substring(..) => Some(TypeFamily::Character),
-            ExpressionKind::Parenthesised(inner) => self.family(inner),
+        match &unparenthesised(expression).kind {
             ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus, _) => Some(TypeFamily::Numeric),
             ExpressionKind::Unary(UnaryOperator::Not, _) => Some(TypeFamily::Logical),
             ExpressionKind::Binary(operations) => Some(intrinsic_families(&operations.rest.last()?.0)?.1),
             ExpressionKind::Reference(reference) => self.family_of_reference(reference),
             ExpressionKind::ArrayConstructor { values, .. } => self.family(values.first()?),
-            ExpressionKind::Unary(UnaryOperator::Defined(_), _)
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
+            _ => self.type_of(expression).map(TypeFamily::from),
         }
     }
 
@@ -105,18 +93,8 @@ impl OperandTypes<'_> {
         if symbol.is_some_and(|symbol| self.resolved.class_of(symbol, first) == PartClass::Intrinsic) {
             return None;
         }
-        match self.resolved.type_of(self.tree, self.statement, reference)?.base {
-            BaseType::Integer
-            | BaseType::Byte
-            | BaseType::Real
-            | BaseType::DoublePrecision
-            | BaseType::Complex
-            | BaseType::DoubleComplex => Some(TypeFamily::Numeric),
-            BaseType::Logical => Some(TypeFamily::Logical),
-            BaseType::Character => Some(TypeFamily::Character),
-            BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited => Some(TypeFamily::Derived),
-            BaseType::Unknown => None,
-        }
+        let type_ = self.resolved.type_of(self.tree, self.statement, reference)?;
+        (type_.base != BaseType::Unknown).then(|| type_.intrinsic().map_or(TypeFamily::Derived, TypeFamily::from))
     }
 }
 

@@ -295,6 +295,11 @@ impl Resolved {
         self.constant_with_names(&tree.names, statement, expression)
     }
 
+    /// Returns the value of a scalar integer named constant.
+    pub(super) fn named_constant(&self, tree: &Tree, statement: StatementId, name: Name) -> Option<i64> {
+        ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.parameter(&name)
+    }
+
     /// Like [`Resolved::constant`], for an expression whose names are in an extension of the tree's name table, such as
     /// that of the directives.
     pub fn constant_with_names(

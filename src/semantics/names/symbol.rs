@@ -249,20 +249,7 @@ impl BaseType {
     /// Returns whether the type is CHARACTER, REAL or COMPLEX, in any precision. A value of such a type is never an
     /// array size.
     pub fn is_data(self) -> bool {
-        match self {
-            BaseType::Character
-            | BaseType::Real
-            | BaseType::DoublePrecision
-            | BaseType::Complex
-            | BaseType::DoubleComplex => true,
-            BaseType::Integer
-            | BaseType::Logical
-            | BaseType::Byte
-            | BaseType::Derived(_)
-            | BaseType::Class(_)
-            | BaseType::Unlimited
-            | BaseType::Unknown => false,
-        }
+        SymbolType::plain(self).intrinsic().is_some_and(|type_| type_.category.is_data())
     }
 }
 

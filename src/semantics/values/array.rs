@@ -1,8 +1,9 @@
 //! Identifies an array by the chain of names that leads to it.
 
-use camfort_syntax::{Name, Part};
+use camfort_syntax::{Name, Part, Reference};
 
-use crate::names::{Resolved, SymbolId};
+use crate::flow::canonical;
+use crate::names::{ExpressionContext, Resolved, SymbolId};
 
 /// An array: a name, perhaps with the components that lead to it (`d%y`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -22,5 +23,14 @@ impl ArrayKey {
     /// Like [`ArrayKey::new`], but omits parent components, so that `child%base%x` and `child%x` have the same key.
     pub fn canonical(resolved: &Resolved, symbol: SymbolId, parts: &[Part]) -> Self {
         ArrayKey { symbol, components: resolved.component_path(parts) }
+    }
+}
+
+impl ExpressionContext<'_> {
+    /// Returns the array that a reference names, without any subscripts: `a%b` for `a(i)%b(j)`.
+    pub fn array_key(&self, reference: &Reference) -> Option<ArrayKey> {
+        let first = reference.parts.first()?;
+        let symbol = canonical(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);
+        Some(ArrayKey::new(symbol, &reference.parts))
     }
 }

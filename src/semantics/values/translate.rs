@@ -12,7 +12,7 @@ use camfort_syntax::{
     ArgumentList, BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator,
 };
 
-use super::expression::ExpressionContext;
+use crate::names::ExpressionContext;
 
 /// The maximum number of comparisons in the condition for one expression. Each nested `.eqv.` doubles that number.
 const MAX_CONDITION_SIZE: usize = 256;

@@ -31,7 +31,6 @@ mod allocation;
 mod call;
 mod check;
 mod code;
-mod defined;
 mod dimensions;
 mod edges;
 mod element;

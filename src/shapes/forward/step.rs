@@ -200,7 +200,7 @@ impl<'t> SymbolicUnit<'t> {
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
                 let mut point = self.point(before, at, id);
                 let (old, whole) = (point.dimensions(target), point.whole_array(value));
-                let shape = point.shape(value).filter(|_| !point.is_defined_assignment(target, value));
+                let shape = point.shape(value).filter(|_| !point.context().is_defined_assignment(target, value));
                 let new = match shape {
                     // Assigning a scalar does not change the shape.
                     Some(extents) if extents.is_empty() => old,

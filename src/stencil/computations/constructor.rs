@@ -6,8 +6,7 @@
 
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::SymbolId;
-use camfort_syntax::intrinsics::ResultShape;
-use camfort_syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
+use camfort_syntax::{Expression, ExpressionKind, ImpliedDo, Section};
 
 use super::Reason;
 use super::alignment::{Alignment, Alignments};
@@ -52,7 +51,7 @@ impl Reader<'_, '_> {
             bounds.for_each(|bound| self.expression(bound, &Alignments::scalar()));
             return position?.plus(&self.length_of_implied(implied)?, 1);
         }
-        if self.is_scalar(value) {
+        if self.context().is_scalar(value) {
             self.expression(value, &Alignments::scalar());
             return position?.plus(&Index::constant(1), 1);
         }
@@ -78,7 +77,7 @@ impl Reader<'_, '_> {
         let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) else { return };
         let symbol = canonical(context.resolved, symbol);
         let counted = match implied.items.as_slice() {
-            [item] if self.is_scalar(item) => {
+            [item] if self.context().is_scalar(item) => {
                 position.and_then(|position| self.counted_along(implied, along, position, symbol))
             }
             _ => None,
@@ -95,7 +94,7 @@ impl Reader<'_, '_> {
         let mut reader =
             Reader { unit: self.unit, evaluator, axes: self.axes.clone(), found: Vec::new(), depth: self.depth };
         for item in &implied.items {
-            let is_scalar = reader.is_scalar(item);
+            let is_scalar = reader.context().is_scalar(item);
             reader.expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unclear() });
         }
         let mut found = reader.found;
@@ -130,48 +129,6 @@ impl Reader<'_, '_> {
             None => 1,
         };
         (step == stride).then_some(step)
-    }
-
-    /// Returns whether an expression is known to be a scalar.
-    fn is_scalar(&self, expression: &Expression) -> bool {
-        let context = self.context();
-        match &expression.kind {
-            ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => true,
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => self.is_scalar(inner),
-            ExpressionKind::Binary(operations) => operations.operands().all(|operand| self.is_scalar(operand)),
-            ExpressionKind::Conditional(tests, last) => {
-                tests.iter().all(|(_, value)| self.is_scalar(value)) && self.is_scalar(last)
-            }
-            ExpressionKind::Reference(reference) => match context.intrinsic(reference) {
-                Some((function, list)) => match function.shape {
-                    ResultShape::Elemental => {
-                        list.items.iter().filter_map(Argument::expression).all(|argument| self.is_scalar(argument))
-                    }
-                    ResultShape::Reduction => function.argument("dim", list, &context.tree.names).is_none(),
-                    ResultShape::Scalar | ResultShape::VectorProduct => true,
-                    ResultShape::Location
-                    | ResultShape::Bounds
-                    | ResultShape::Shifted
-                    | ResultShape::Transposed
-                    | ResultShape::Spread
-                    | ResultShape::Reshaped
-                    | ResultShape::MatrixProduct
-                    | ResultShape::Packed
-                    | ResultShape::Unpacked
-                    | ResultShape::Transferred
-                    | ResultShape::Sequence
-                    | ResultShape::Unknown => false,
-                },
-                None => context.resolved.rank(context.tree, context.statement, expression) == Some(0),
-            },
-            ExpressionKind::Substring(..)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => false,
-        }
     }
 
     /// Returns the number of elements of an implied DO that has one scalar item per iteration.

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use camfort_semantics::flow::is_statement_function;
 use camfort_semantics::names::{
-    OperatorName, PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding, SpecificProcedure,
-    Specifics, SymbolId, SymbolKind, SymbolType,
+    ExpressionContext, OperatorName, PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding,
+    SpecificProcedure, Specifics, SymbolId, SymbolKind, SymbolType,
 };
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::Span;
@@ -16,7 +16,7 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use super::overload::{ArgumentFit, StatementTypes};
+use super::overload::{self, ArgumentFit};
 use super::site::{CallForm, CallResolution, CallSite, SiteArgument};
 
 /// The procedure that a call names, as far as the declarations in scope determine it.
@@ -73,25 +73,25 @@ impl<'f, 't> SiteFinder<'f, 't> {
     /// its defined assignment.
     pub(super) fn sites(&mut self, statement: StatementId) -> Vec<DesignatedSite<'t>> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
-        let (types, kind) = (StatementTypes { tree, resolved, statement }, &tree.statements[statement].kind);
+        let (context, kind) = (ExpressionContext { tree, resolved, statement }, &tree.statements[statement].kind);
         let mut found = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, access| {
-            found.extend(self.reference(types, reference, access == Access::Called));
+            found.extend(self.reference(context, reference, access == Access::Called));
         });
-        walk_expressions(&tree.names, kind, &mut |expression| self.operations(types, expression, &mut found));
+        walk_expressions(&tree.names, kind, &mut |expression| self.operations(context, expression, &mut found));
         if let StatementKind::Assignment { target, value } = kind.executed() {
-            found.extend(self.assignment(types, target, value));
+            found.extend(self.assignment(context, target, value));
         }
         found
     }
 
     fn reference(
         &mut self,
-        types: StatementTypes<'t>,
+        context: ExpressionContext<'t>,
         reference: &'t Reference,
         is_called: bool,
     ) -> Option<DesignatedSite<'t>> {
-        let StatementTypes { tree, resolved, statement } = types;
+        let ExpressionContext { tree, resolved, statement } = context;
         let (last, object) = reference.parts.split_last()?;
         if !is_called && last.lists.is_empty() {
             return None;
@@ -111,25 +111,25 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let site = new_site(statement, CallForm::Direct, name, last.name.span, arguments.collect());
         let site = CallSite { reference: Some(reference), symbol, is_function: !is_called, ..site };
         Some(match symbol {
-            _ if !object.is_empty() => self.bound(types, site, object),
-            Some(symbol) if is_called || !is_undeclared => self.named(types, site, symbol),
+            _ if !object.is_empty() => self.bound(context, site, object),
+            Some(symbol) if is_called || !is_undeclared => self.named(context, site, symbol),
             Some(_) => (CallSite { form: CallForm::Undeclared, ..site }, Vec::new()),
             None => (site, Vec::new()),
         })
     }
 
     /// Finds the procedures that a call of a plain name, such as `call f(x)`, may invoke.
-    fn named(&mut self, types: StatementTypes<'t>, site: CallSite<'t>, id: SymbolId) -> DesignatedSite<'t> {
-        let symbol = types.resolved.symbol(id);
+    fn named(&mut self, context: ExpressionContext<'t>, site: CallSite<'t>, id: SymbolId) -> DesignatedSite<'t> {
+        let symbol = context.resolved.symbol(id);
         if matches!(symbol.kind, SymbolKind::Intrinsic) {
             return (CallSite { resolution: CallResolution::Intrinsic, ..site }, Vec::new());
         }
         if matches!(symbol.kind, SymbolKind::Generic { .. }) {
-            let specifics = self.specifics(types, site.name);
+            let specifics = self.specifics(context, site.name);
             let extends_intrinsic = intrinsics::function(site.name).or(intrinsics::subroutine(site.name)).is_some();
             let overloads = specifics.procedures.iter().map(Overload::of_procedure).collect();
             let site = CallSite { form: CallForm::Generic, ..site };
-            return self.select(types, site, overloads, None, specifics.is_complete && !extends_intrinsic);
+            return self.select(context, site, overloads, None, specifics.is_complete && !extends_intrinsic);
         }
         let designation = designate(self.procedures, id);
         let form = if matches!(designation, Designation::Variable(_)) { CallForm::Indirect } else { CallForm::Direct };
@@ -137,29 +137,29 @@ impl<'f, 't> SiteFinder<'f, 't> {
     }
 
     /// Finds the procedures that a call through an object, such as `call a%f(x)`, may invoke.
-    fn bound(&self, types: StatementTypes<'t>, site: CallSite<'t>, object: &[Part]) -> DesignatedSite<'t> {
+    fn bound(&self, context: ExpressionContext<'t>, site: CallSite<'t>, object: &[Part]) -> DesignatedSite<'t> {
         let mut site = CallSite { form: CallForm::Bound, ..site };
         let object = Reference { parts: object.iter().cloned().collect() };
-        let bindings = types.reference_type(&object).map(|type_| types.resolved.specific_bindings(type_, site.name));
+        let bindings = context.declared_type(&object).map(|type_| context.resolved.specific_bindings(type_, site.name));
         let overloads: Vec<_> = bindings.into_iter().flatten().map(Overload::of_binding).collect();
         let object = designator(object);
         if overloads.is_empty() {
             site.arguments.extend(passed_object(&object, &PassedObject::First));
             return (site, Vec::new());
         }
-        self.select(types, site, overloads, Some(&object), true)
+        self.select(context, site, overloads, Some(&object), true)
     }
 
     /// Adds a call site for each user-defined operator at the top level of an expression. The operands are not
     /// searched.
     fn operations(
         &mut self,
-        types: StatementTypes<'t>,
+        context: ExpressionContext<'t>,
         expression: &'t Expression,
         found: &mut Vec<DesignatedSite<'t>>,
     ) {
         if let ExpressionKind::Unary(operator, operand) = &expression.kind {
-            found.extend(self.operation(types, OperatorName::unary(*operator), &[Some(operand)], expression.span));
+            found.extend(self.operation(context, OperatorName::unary(*operator), &[Some(operand)], expression.span));
         }
         let ExpressionKind::Binary(operations) = &expression.kind else { return };
         // A chain of powers associates to the right, so the operands of each power are not adjacent in it.
@@ -169,7 +169,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let mut left = Some(&operations.first);
         for (operator, right) in &operations.rest {
             let span = Span { end: right.span.end.max(expression.span.start), ..expression.span };
-            found.extend(self.operation(types, OperatorName::binary(*operator), &[left.take(), Some(right)], span));
+            found.extend(self.operation(context, OperatorName::binary(*operator), &[left.take(), Some(right)], span));
         }
     }
 
@@ -177,76 +177,86 @@ impl<'f, 't> SiteFinder<'f, 't> {
     /// preceding operation.
     fn operation(
         &mut self,
-        types: StatementTypes<'t>,
+        context: ExpressionContext<'t>,
         operator: OperatorName,
         operands: &[Option<&'t Expression>],
         span: Span,
     ) -> Option<DesignatedSite<'t>> {
         let mut structures = [None; 2];
         for (structure, operand) in structures.iter_mut().zip(operands) {
-            *structure = operand.and_then(|operand| structure_type(types, operand));
+            *structure = operand.and_then(|operand| context.derived_type(operand));
         }
         let site = |name| {
             let arguments = operands.iter().map(|operand| operand_argument(operand.map(Cow::Borrowed))).collect();
-            new_site(types.statement, CallForm::Operation, name, span, arguments)
+            new_site(context.statement, CallForm::Operation, name, span, arguments)
         };
         match operator {
             OperatorName::Intrinsic(_) if structures == [None, None] => None,
-            OperatorName::Intrinsic(spellings) => self.operator(types, site(spellings[0]), spellings, &structures),
+            OperatorName::Intrinsic(spellings) => self.operator(context, site(spellings[0]), spellings, &structures),
             OperatorName::Defined(name) => {
-                let name = types.tree.names.text(name);
-                self.operator(types, site(name), &[&format!(".{name}.")], &structures)
+                let name = context.tree.names.text(name);
+                self.operator(context, site(name), &[&format!(".{name}.")], &structures)
             }
         }
     }
 
     fn assignment(
         &mut self,
-        types: StatementTypes<'t>,
+        context: ExpressionContext<'t>,
         target: &Reference,
         value: &'t Expression,
     ) -> Option<DesignatedSite<'t>> {
-        let structures = [types.reference_type(target).filter(is_structure), structure_type(types, value)];
-        if structures == [None, None] || is_statement_function(types.resolved, types.statement, target) {
+        let structures =
+            [context.declared_type(target).filter(|type_| type_.derived().is_some()), context.derived_type(value)];
+        if structures == [None, None] || is_statement_function(context.resolved, context.statement, target) {
             return None;
         }
         let target = designator(target.clone());
         let span = Span { end: value.span.end.max(target.span.end), ..target.span };
         let arguments = vec![operand_argument(Some(Cow::Owned(target))), operand_argument(Some(Cow::Borrowed(value)))];
-        self.operator(types, new_site(types.statement, CallForm::Assignment, "=", span, arguments), &["="], &structures)
+        self.operator(
+            context,
+            new_site(context.statement, CallForm::Assignment, "=", span, arguments),
+            &["="],
+            &structures,
+        )
     }
 
     /// Finds the procedures that may define an operation or an assignment. Returns `None` if no procedure of the
     /// project can. `structures` has the derived type of each operand.
     fn operator(
         &mut self,
-        types: StatementTypes<'t>,
+        context: ExpressionContext<'t>,
         site: CallSite<'t>,
         spellings: &[&str],
         structures: &[Option<SymbolType>],
     ) -> Option<DesignatedSite<'t>> {
         let mut overloads = Vec::new();
+        let is_typed =
+            |operand: &Expression| context.type_of(operand).is_some() || context.derived_type(operand).is_some();
         // An assignment that no procedure defines is intrinsic, and an operand of unknown type may bind the operator.
         let mut is_closed = site.form == CallForm::Operation
-            && site.arguments.iter().all(|it| it.expression().is_some_and(|operand| types.type_of(operand).is_some()));
+            && site.arguments.iter().all(|argument| argument.expression().is_some_and(is_typed));
         for &name in spellings {
-            let specifics = self.specifics(types, name);
+            let specifics = self.specifics(context, name);
             is_closed &= specifics.is_complete;
             overloads.extend(specifics.procedures.iter().map(Overload::of_procedure));
             for (position, type_) in structures.iter().enumerate() {
-                let bindings = type_.iter().flat_map(|type_| types.resolved.specific_bindings(*type_, name));
+                let bindings = type_.iter().flat_map(|type_| context.resolved.specific_bindings(*type_, name));
                 overloads.extend(bindings.map(Overload::of_binding).filter(|it| passes_operand(it, position)));
             }
         }
-        overloads.retain(|it| it.interface().is_none_or(|it| types.fit(&site.arguments, it) != ArgumentFit::No));
-        (!overloads.is_empty()).then(|| self.select(types, site, overloads, None, is_closed))
+        overloads.retain(|it| {
+            it.interface().is_none_or(|it| overload::fit(context, &site.arguments, it) != ArgumentFit::No)
+        });
+        (!overloads.is_empty()).then(|| self.select(context, site, overloads, None, is_closed))
     }
 
     /// Selects the overloads that match the call's arguments. `is_closed` means that the call must invoke one of the
     /// overloads.
     fn select(
         &self,
-        types: StatementTypes<'t>,
+        context: ExpressionContext<'t>,
         mut site: CallSite<'t>,
         overloads: Vec<Overload<'t>>,
         object: Option<&Expression>,
@@ -257,7 +267,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
             if let Some(object) = object.and_then(|object| passed_object(object, overload.passed)) {
                 arguments.to_mut().push(object);
             }
-            overload.interface().map_or(ArgumentFit::Maybe, |interface| types.fit(&arguments, interface))
+            overload.interface().map_or(ArgumentFit::Maybe, |interface| overload::fit(context, &arguments, interface))
         };
         let fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
         let best = fits.iter().copied().max().unwrap_or(ArgumentFit::No);
@@ -284,9 +294,9 @@ impl<'f, 't> SiteFinder<'f, 't> {
         (site, designations)
     }
 
-    fn specifics(&mut self, types: StatementTypes<'t>, name: &str) -> Rc<Specifics<'t>> {
-        let scope = types.resolved.scope_of(types.statement);
-        let find = || Rc::new(types.resolved.specifics(types.tree, scope, name));
+    fn specifics(&mut self, context: ExpressionContext<'t>, name: &str) -> Rc<Specifics<'t>> {
+        let scope = context.resolved.scope_of(context.statement);
+        let find = || Rc::new(context.resolved.specifics(context.tree, scope, name));
         Rc::clone(self.generics.entry((scope, name.to_owned())).or_insert_with(find))
     }
 }
@@ -380,17 +390,4 @@ fn designator(reference: Reference) -> Expression {
     let (first, last) = (reference.parts[0].name.span, &reference.parts[reference.parts.len() - 1]);
     let end = last.all_lists().last().map_or(last.name.span, |list| list.span).end;
     Expression { span: Span { end: end.max(first.end), ..first }, kind: ExpressionKind::Reference(reference) }
-}
-
-fn is_structure(type_: &SymbolType) -> bool {
-    type_.derived().is_some()
-}
-
-/// Returns the derived type of a designator or a function reference, which may be in parentheses.
-fn structure_type(types: StatementTypes<'_>, mut expression: &Expression) -> Option<SymbolType> {
-    while let ExpressionKind::Parenthesised(inner) = &expression.kind {
-        expression = inner;
-    }
-    let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-    types.reference_type(reference).filter(is_structure)
 }

@@ -27,6 +27,5 @@ pub(super) use designated::{DesignatedCalls, qualified_name};
 pub use external::ExternalProcedures;
 pub use file::{CallComponent, FileCalls};
 pub use linkage::{FileLinkage, ProgramCalls};
-pub use overload::StatementTypes;
 pub use public::PublicProcedures;
 pub use site::{CallForm, CallResolution, CallSite, SiteArgument};

@@ -1,5 +1,6 @@
 //! The values of literal constants.
 
+use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::{Literal, LiteralKind, StatementId, string_contents};
 
 use super::variables::UnitVariables;
@@ -15,7 +16,10 @@ pub(super) fn literal_value(
     let text = variables.tree.names.text(literal.text);
     match literal.kind {
         LiteralKind::Integer(value) => value.map(build::integer),
-        LiteralKind::Real => real(variables, statement, text),
+        LiteralKind::Real => {
+            let context = ExpressionContext { tree: variables.tree, resolved: variables.resolved, statement };
+            real(text, context.literal_type(literal)?.kind.bytes()?)
+        }
         LiteralKind::Logical(value) => Some(build::logical(value)),
         LiteralKind::Character => string_contents(text).map(|text| build::text(&text)),
         LiteralKind::Hollerith => text.split_once(['h', 'H']).map(|(_, text)| build::text(text)),
@@ -23,28 +27,12 @@ pub(super) fn literal_value(
     }
 }
 
-fn real(variables: &UnitVariables<'_>, statement: StatementId, text: &str) -> Option<Formula> {
-    let (digits, kind) = match text.split_once('_') {
-        Some((digits, kind)) => (digits, Some(kind)),
-        None => (text, None),
-    };
-    let is_double = digits.contains(['d', 'D']);
-    let kind = match kind {
-        None if is_double => 8,
-        None if digits.contains(['q', 'Q']) => 16,
-        None => 4,
-        Some(kind) => match kind.parse::<u8>() {
-            Ok(kind) => kind,
-            Err(_) => {
-                let symbol = variables.resolved.symbol_at(statement, variables.tree.names.get(kind)?)?;
-                u8::try_from(variables.parameter(symbol)?).ok()?
-            }
-        },
-    };
-    let value: f64 = digits.replace(['d', 'D'], "e").parse().ok()?;
-    matches!(kind, 4 | 8).then(|| {
-        // A decimal number is rounded once.
-        let value = if kind == 4 { digits.parse::<f32>().map_or(value, f64::from) } else { value };
-        build::real(value, kind)
-    })
+/// Returns the value of a real literal of kind 4 or 8. The decimal number is rounded only once.
+fn real(text: &str, kind: i64) -> Option<Formula> {
+    let digits = text.split('_').next()?.replace('d', "e");
+    match kind {
+        4 => Some(build::real(f64::from(digits.parse::<f32>().ok()?), 4)),
+        8 => Some(build::real(digits.parse().ok()?, 8)),
+        _ => None,
+    }
 }

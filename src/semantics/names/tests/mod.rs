@@ -2,6 +2,7 @@
 
 mod modules;
 mod scopes;
+mod typing;
 mod unseen;
 
 use camfort_source::{PrescanOptions, prescan};

@@ -16,7 +16,7 @@ use super::{PlacedEffects, is_definable};
 use crate::flow::ImplicitEffect;
 use crate::flow::may_jump;
 use crate::names::{
-    BaseType, OperandTypes, OperatorName, Resolved, ScopeId, ScopeKind, SpecificProcedure, Specifics, SymbolKind,
+    BaseType, ExpressionContext, OperatorName, Resolved, ScopeId, ScopeKind, SpecificProcedure, Specifics, SymbolKind,
     SymbolType, TypeId,
 };
 use crate::procedures::FileProcedures;
@@ -91,7 +91,7 @@ impl<'t> CallFinder<'t> {
     /// Returns whether the operations, the assignment or the variables of a statement cause an implicit call.
     fn has_call(&mut self, id: StatementId) -> bool {
         let (tree, resolved) = (self.tree, self.resolved);
-        let (types, kind) = (OperandTypes { tree, resolved, statement: id }, &tree.statements[id].kind);
+        let (types, kind) = (ExpressionContext { tree, resolved, statement: id }, &tree.statements[id].kind);
         let mut has_call = matches!(kind.executed(), StatementKind::Assignment { target, value }
             if self.assignment_calls(types, target, value));
         walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_calls(types, expression));
@@ -102,7 +102,7 @@ impl<'t> CallFinder<'t> {
     }
 
     /// Returns whether an assignment is defined, assigns a component by a defined assignment, or finalises its target.
-    fn assignment_calls(&mut self, types: OperandTypes<'_>, target: &Reference, value: &Expression) -> bool {
+    fn assignment_calls(&mut self, types: ExpressionContext<'_>, target: &Reference, value: &Expression) -> bool {
         let type_ = self.resolved.type_of(self.tree, types.statement, target);
         let mut operands = self.contained_types(type_).as_ref().clone();
         if operands.is_empty() && !types.is_defined_assignment(target, value) {
@@ -113,7 +113,7 @@ impl<'t> CallFinder<'t> {
     }
 
     /// Returns whether an expression applies a defined operation to its direct operands.
-    fn operation_calls(&mut self, types: OperandTypes<'_>, expression: &Expression) -> bool {
+    fn operation_calls(&mut self, types: ExpressionContext<'_>, expression: &Expression) -> bool {
         let operators: Vec<OperatorName> = if let ExpressionKind::Unary(operator, operand) = &expression.kind
             && types.is_defined_unary(*operator, operand)
         {

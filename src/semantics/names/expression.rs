@@ -4,9 +4,8 @@ use camfort_source::Span;
 use camfort_syntax::intrinsics::{self, Intrinsic};
 use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind, Reference, StatementId, Tree};
 
-use super::array::ArrayKey;
-use crate::flow::canonical;
-use crate::names::{PartClass, Resolved};
+use super::resolved::Resolved;
+use super::symbol::PartClass;
 
 /// The statement that contains an expression, for looking up names.
 #[derive(Clone, Copy)]
@@ -50,31 +49,6 @@ impl ExpressionContext<'_> {
         text.filter(|byte| !byte.is_ascii_whitespace()).map(|byte| char::from(byte.to_ascii_lowercase())).collect()
     }
 
-    /// Whether an expression is known to be an array.
-    pub fn is_array(&self, expression: &Expression) -> bool {
-        match &expression.kind {
-            ExpressionKind::Literal(_) => false,
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => self.is_array(inner),
-            ExpressionKind::Binary(operations) => operations.operands().any(|operand| self.is_array(operand)),
-            ExpressionKind::Reference(reference) if reference.as_name().is_some() => {
-                let classes = self.resolved.classify(self.tree, self.statement, reference);
-                matches!(classes.as_slice(), [PartClass::Array { rank: 1.. }])
-            }
-            ExpressionKind::Complex(_)
-            | ExpressionKind::Reference(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => {
-                self.resolved.rank(self.tree, self.statement, expression).is_some_and(|rank| rank > 0)
-            }
-        }
-    }
-
     /// Returns the value of an integer constant expression.
     pub fn constant(&self, expression: &Expression) -> Option<i64> {
         // A value with a kind parameter may be too large for that kind.
@@ -84,12 +58,5 @@ impl ExpressionContext<'_> {
             return Some(*value);
         }
         self.resolved.constant(self.tree, self.statement, expression)
-    }
-
-    /// Returns the array that a reference names, without any subscripts: `a%b` for `a(i)%b(j)`.
-    pub fn array_key(&self, reference: &Reference) -> Option<ArrayKey> {
-        let first = reference.parts.first()?;
-        let symbol = canonical(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);
-        Some(ArrayKey::new(symbol, &reference.parts))
     }
 }
