@@ -209,7 +209,7 @@ impl ObligationCollector {
         let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind else { return };
         let mask_shape = point.shape(mask);
         let mask_text =
-            camfort_semantics::values::ExpressionContext { statement: header, ..point.context() }.text(mask.span);
+            camfort_semantics::names::ExpressionContext { statement: header, ..point.context() }.text(mask.span);
         let pair = ((shape.clone(), text.to_owned()), (mask_shape, mask_text));
         self.conforming(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
     }

@@ -6,9 +6,8 @@ use std::collections::BTreeSet;
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, SsaValue, UnitFlow, Use, assignment_of, canonical, scalar_of, unit_flow,
 };
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
 use camfort_semantics::procedures::effects;
-use camfort_semantics::values::ExpressionContext;
 use camfort_source::limits;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;

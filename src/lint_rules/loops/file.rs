@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_semantics::flow::canonical;
-use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, HiddenText};
+use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::FileAccesses;
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_source::Span;
 use camfort_syntax::{
     Argument, ArgumentValue, ConstructKind, DimensionSpec, Expression, Name, Reference, StatementId, StatementKind,

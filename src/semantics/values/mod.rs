@@ -9,6 +9,5 @@ pub mod accesses;
 mod array;
 mod translate;
 
-pub use crate::names::ExpressionContext;
 pub use array::ArrayKey;
 pub use translate::{Translator, integer_term, intrinsic_term, logical_condition};

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, places_of};
 use camfort_semantics::flow::{associated_element, canonical, scalar_of};
-use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::values::{ArrayKey, ExpressionContext, Translator, integer_term, intrinsic_term};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
+use camfort_semantics::values::{ArrayKey, Translator, integer_term, intrinsic_term};
 use camfort_source::{Span, limits};
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
 use camfort_syntax::visit::walk_subexpressions;

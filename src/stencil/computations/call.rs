@@ -2,8 +2,8 @@
 //! of statement functions.
 
 use camfort_semantics::flow::canonical;
-use camfort_semantics::names::{PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::names::{ExpressionContext, PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
 

@@ -8,8 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_semantics::flow::{FlowPosition, VariableId, scalar_of};
-use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
-use camfort_semantics::values::ExpressionContext;
+use camfort_semantics::names::{ExpressionContext, PartClass, ProcedureInterface, SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};

@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::{DecodedIndex, SOME_FIXED};
 use camfort_semantics::flow::{BlockId, FlowPosition, LoopId};
-use camfort_semantics::names::SymbolId;
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::names::{ExpressionContext, SymbolId};
+use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use camfort_syntax::{Reference, StatementId, Tree};
 use smallvec::{SmallVec, smallvec};

@@ -56,9 +56,8 @@ pub use summarise::file_functions;
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{assignment_of, unit_flow};
-use camfort_semantics::names::Resolved;
+use camfort_semantics::names::{ExpressionContext, Resolved};
 use camfort_semantics::procedures::FileProcedures;
-use camfort_semantics::values::ExpressionContext;
 use camfort_syntax::{StatementId, StatementKind, Tree};
 
 use crate::indices::{ScalarMemo, ValueContext};

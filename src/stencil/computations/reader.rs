@@ -2,7 +2,7 @@
 //! expression.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::values::ExpressionContext;
+use camfort_semantics::names::ExpressionContext;
 
 use super::dimension::Start;
 use super::subscript::ArrayReference;

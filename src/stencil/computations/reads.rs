@@ -9,8 +9,8 @@
 //! Entry points: [`references`] for an assignment, [`Reader`] for any expression.
 
 use camfort_semantics::flow::{FlowPosition, associated_element, canonical, selector_of};
-use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::forms::Shifted;
 use camfort_syntax::{

@@ -1,8 +1,7 @@
 //! Array sections: their first element, and their offset from the left side.
 
 use camfort_semantics::flow::canonical;
-use camfort_semantics::names::{PartClass, Shape};
-use camfort_semantics::values::ExpressionContext;
+use camfort_semantics::names::{ExpressionContext, PartClass, Shape};
 use camfort_source::Span;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};

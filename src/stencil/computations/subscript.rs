@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::names::ExpressionContext;
+use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{Name, Part, StatementId};
 

@@ -1,7 +1,6 @@
 //! Integer variables that only ever hold a lower bound of an array: `lb = lbound(b)`.
 
-use camfort_semantics::names::{Resolved, SymbolId};
-use camfort_semantics::values::ExpressionContext;
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 use rustc_hash::FxHashMap;

@@ -1,8 +1,8 @@
 //! Identifies arrays, so that their lower bounds can be tracked.
 
 use camfort_semantics::flow::canonical;
-use camfort_semantics::names::{PartClass, SymbolId, TypeId};
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, TypeId};
+use camfort_semantics::values::ArrayKey;
 use camfort_syntax::intrinsics::Evaluation;
 use camfort_syntax::{Expression, ExpressionKind, Name, Reference};
 

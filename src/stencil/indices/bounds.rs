@@ -4,8 +4,7 @@
 //! Unknown bounds may still be equal, because `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and `a = b` copy
 //! them. So an unknown lower bound is identified by its array, or by the array that it was copied from.
 
-use camfort_semantics::names::{PartClass, Resolved, ScopeKind, SymbolId};
-use camfort_semantics::values::ExpressionContext;
+use camfort_semantics::names::{ExpressionContext, PartClass, Resolved, ScopeKind, SymbolId};
 use camfort_syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
     StatementKind, Tree, declarative,

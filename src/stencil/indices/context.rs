@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{FlowPosition, Reaching, UnitFlow, assignment_of, is_statement_function};
-use camfort_semantics::names::{Resolved, SymbolId};
-use camfort_semantics::values::ExpressionContext;
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_syntax::{Expression, Reference, StatementId, Tree};
 
 use super::bounds::LowerBounds;

@@ -7,9 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{FlowPosition, canonical};
-use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::sums::summands;
-use camfort_semantics::values::ExpressionContext;
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::as_name;
 use camfort_syntax::intrinsics::{self, Evaluation};

@@ -3,9 +3,8 @@
 //! A local variable that is assigned once stands for its expression. Any other local variable becomes an operand of the
 //! sum, provided that it cannot change after the current statement.
 
-use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::sums::linear_sum;
-use camfort_semantics::values::ExpressionContext;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};

@@ -11,9 +11,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::model::{AccessLoopId, ValueInfo, ValueOrigin};
 use crate::flow::canonical;
-use crate::names::{BaseType, PartClass, Symbol, SymbolId, SymbolKind};
+use crate::names::{BaseType, ExpressionContext, PartClass, Symbol, SymbolId, SymbolKind};
 use crate::procedures::FileProcedures;
-use crate::values::{ArrayKey, ExpressionContext, Translator, integer_term, intrinsic_term, logical_condition};
+use crate::values::{ArrayKey, Translator, integer_term, intrinsic_term, logical_condition};
 
 /// A variable, or `None` for all variables that a call or a write through a pointer may change.
 pub(super) type ChangedStorage = Option<SymbolId>;

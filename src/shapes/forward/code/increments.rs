@@ -1,8 +1,9 @@
 //! The integers to which every iteration of a loop adds a constant.
 
 use camfort_semantics::flow::{FlowPosition, may_jump};
+use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::sums;
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_name;
 use camfort_syntax::{StatementId, StatementKind, Tree};
 
