@@ -340,7 +340,7 @@ fn head(kind: &StatementKind, names: &NameTable) -> String {
         StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
         StatementKind::IfThen(_) => "if".to_owned(),
         StatementKind::ElseIf(..) => "else if".to_owned(),
-        StatementKind::InputOutput(io) => format!("{:?}", io.operation).to_lowercase(),
+        StatementKind::InputOutput(io) => io.operation.keywords().to_owned(),
         StatementKind::Data(_) => "data".to_owned(),
         _ => "other".to_owned(),
     }

@@ -65,6 +65,34 @@ pub enum IoOperation {
 }
 
 impl IoOperation {
+    /// Returns the keywords that begin the statement, in lower case.
+    pub fn keywords(self) -> &'static str {
+        match self {
+            IoOperation::Read => "read",
+            IoOperation::Write => "write",
+            IoOperation::Print => "print",
+            IoOperation::Open => "open",
+            IoOperation::Close => "close",
+            IoOperation::Inquire => "inquire",
+            IoOperation::Rewind => "rewind",
+            IoOperation::Backspace => "backspace",
+            IoOperation::EndFile => "endfile",
+            IoOperation::Flush => "flush",
+            IoOperation::Wait => "wait",
+            IoOperation::Accept => "accept",
+            IoOperation::Type => "type",
+            IoOperation::Encode => "encode",
+            IoOperation::Decode => "decode",
+            IoOperation::Rewrite => "rewrite",
+            IoOperation::Delete => "delete",
+            IoOperation::Find => "find",
+            IoOperation::DefineFile => "define file",
+            IoOperation::UnlockFile => "unlock",
+            IoOperation::BufferIn => "buffer in",
+            IoOperation::BufferOut => "buffer out",
+        }
+    }
+
     /// Returns whether the statement assigns to the variables in its item list, as READ does.
     pub fn is_input(self) -> bool {
         match self {

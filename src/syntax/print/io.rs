@@ -6,7 +6,7 @@ use crate::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOpe
 impl Writer<'_> {
     pub(super) fn input_output(&mut self, statement: &InputOutput) {
         let InputOutput { operation, bracketed, control, items } = statement;
-        self.put(keywords(*operation));
+        self.put(operation.keywords());
         if *operation == IoOperation::DefineFile {
             return self.defined_files(statement);
         }
@@ -43,32 +43,5 @@ impl Writer<'_> {
             self.control(unit);
             self.bracketed(items, Self::expression);
         }
-    }
-}
-
-fn keywords(operation: IoOperation) -> &'static str {
-    match operation {
-        IoOperation::Read => "read",
-        IoOperation::Write => "write",
-        IoOperation::Print => "print",
-        IoOperation::Open => "open",
-        IoOperation::Close => "close",
-        IoOperation::Inquire => "inquire",
-        IoOperation::Rewind => "rewind",
-        IoOperation::Backspace => "backspace",
-        IoOperation::EndFile => "endfile",
-        IoOperation::Flush => "flush",
-        IoOperation::Wait => "wait",
-        IoOperation::Accept => "accept",
-        IoOperation::Type => "type",
-        IoOperation::Encode => "encode",
-        IoOperation::Decode => "decode",
-        IoOperation::Rewrite => "rewrite",
-        IoOperation::Delete => "delete",
-        IoOperation::Find => "find",
-        IoOperation::DefineFile => "define file",
-        IoOperation::UnlockFile => "unlock",
-        IoOperation::BufferIn => "buffer in",
-        IoOperation::BufferOut => "buffer out",
     }
 }
