@@ -24,15 +24,15 @@ fn file(number: usize) -> String {
     let mut text = String::from(
         "subroutine step(a1, a2, a3, b1, b2, b3, n)\n  integer :: n, i, j, k\n  real :: a1(n), a2(n,n), a3(n,n,n), b1(n), b2(n,n), b3(n,n,n)\n  do k = 9, n-9\n  do j = 9, n-9\n  do i = 9, n-9\n",
     );
-    for at in number..number + PER_FILE {
-        let (rank, depth, kind) = (at % 3 + 1, (at / 3 % 5 + 1) as i64, at / 15 % 3);
+    for stencil in number..number + PER_FILE {
+        let (rank, depth, kind) = (stencil % 3 + 1, (stencil / 3 % 5 + 1) as i64, stencil / 15 % 3);
         let (name, offsets) =
             [("forward", 0..=depth), ("backward", -depth..=0), ("centered", -depth..=depth)][kind].clone();
-        let others = ["", ",j", ",j,k"][rank - 1];
-        let pointed: String = (2..=rank).map(|dimension| format!("*pointed(dim={dimension})")).collect();
-        let reads: Vec<String> = offsets.map(|offset| format!("a{rank}(i{offset:+}{others})")).collect();
-        let _ = writeln!(text, "    != stencil readOnce, {name}(depth={depth}, dim=1){pointed} :: a{rank}");
-        let _ = writeln!(text, "    b{rank}(i{others}) = {}", reads.join(" + "));
+        let other_subscripts = ["", ",j", ",j,k"][rank - 1];
+        let pointed_regions: String = (2..=rank).map(|dimension| format!("*pointed(dim={dimension})")).collect();
+        let reads: Vec<String> = offsets.map(|offset| format!("a{rank}(i{offset:+}{other_subscripts})")).collect();
+        let _ = writeln!(text, "    != stencil readOnce, {name}(depth={depth}, dim=1){pointed_regions} :: a{rank}");
+        let _ = writeln!(text, "    b{rank}(i{other_subscripts}) = {}", reads.join(" + "));
     }
     text + "  end do\n  end do\n  end do\nend subroutine\n"
 }
@@ -43,9 +43,9 @@ fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };
     let session: Session<'_, Check> = Session::new(&project, CheckOptions { stencils, ..CheckOptions::default() });
     let check = |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.holding;
-    let holding = files.iter().map(check).sum();
-    assert_eq!(holding, files.len() * PER_FILE);
-    holding
+    let verified_count = files.iter().map(check).sum();
+    assert_eq!(verified_count, files.len() * PER_FILE);
+    verified_count
 }
 
 fn growing(criterion: &mut Criterion) {

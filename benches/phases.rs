@@ -33,14 +33,14 @@ fn files(extension: &str) -> Vec<(PathBuf, Vec<u8>)> {
         .iter()
         .flat_map(|folder| std::fs::read_dir(root.join(folder)).expect("the folder is part of the repository"))
         .filter_map(|entry| Some(entry.ok()?.path()))
-        .filter(|path| path.extension().is_some_and(|of| of == extension))
+        .filter(|path| path.extension().is_some_and(|file_extension| file_extension == extension))
         .collect();
     paths.sort();
     let read = |path: PathBuf| std::fs::read(&path).ok().map(|bytes| (path, bytes));
-    let once: Vec<(PathBuf, Vec<u8>)> = paths.into_iter().filter_map(read).collect();
-    let size: usize = once.iter().map(|(_, bytes)| bytes.len()).sum();
+    let files: Vec<(PathBuf, Vec<u8>)> = paths.into_iter().filter_map(read).collect();
+    let size: usize = files.iter().map(|(_, bytes)| bytes.len()).sum();
     let times = SIZE.div_ceil(size.max(1));
-    once.iter().cycle().take(once.len() * times).cloned().collect()
+    files.iter().cycle().take(files.len() * times).cloned().collect()
 }
 
 fn phases(criterion: &mut Criterion) {
@@ -74,16 +74,16 @@ fn phases(criterion: &mut Criterion) {
             });
         });
         group.bench_function("flow and access", |bencher| {
-            let of = |(tree, resolved)| {
+            let count_computations = |(tree, resolved)| {
                 computations::computations(tree, resolved, false, &BTreeSet::new(), &computations::NoLibrary).len()
             };
-            bencher.iter(|| trees.iter().zip(&resolved).map(of).sum::<usize>());
+            bencher.iter(|| trees.iter().zip(&resolved).map(count_computations).sum::<usize>());
         });
         group.bench_function("infer", |bencher| {
-            let of = |(path, bytes): &(PathBuf, Vec<u8>)| {
+            let count_insertions = |(path, bytes): &(PathBuf, Vec<u8>)| {
                 infer.analyse(&project.view(path, bytes.as_slice())).insertions.len()
             };
-            bencher.iter(|| files.iter().map(of).sum::<usize>());
+            bencher.iter(|| files.iter().map(count_insertions).sum::<usize>());
         });
         group.finish();
     }

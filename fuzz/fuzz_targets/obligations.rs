@@ -46,8 +46,8 @@ fuzz_target!(|bytes: &[u8]| {
         );
         for plan in analyse::<Inputs>(&view, InputOptions { approximate: true, ..InputOptions::default() }).plans {
             plan_text(&plan);
-            let all = (0..plan.files.len()).map(|file| DataPath { file, path: data_path.clone(), text: None });
-            check(&plan, &all.collect::<Vec<_>>());
+            let data_paths = (0..plan.files.len()).map(|file| DataPath { file, path: data_path.clone(), text: None });
+            check(&plan, &data_paths.collect::<Vec<_>>());
         }
     }
 });

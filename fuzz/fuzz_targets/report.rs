@@ -22,9 +22,10 @@ fuzz_target!(|bytes: &[u8]| {
         assert!(edit::without_insertions(&edited, &result.insertions).as_deref() == Some(bytes));
         analyse::<Check>(&view, CheckOptions::default());
         // Make a specification wrong, to exercise the search for repair hints.
-        if let Some(at) = edited.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited.len() > bytes.len()) {
-            let slipped = [&edited[..at], b"(j", &edited[at + 2..]].concat();
-            analyse::<Check>(&project.view(path, slipped), CheckOptions::default());
+        if let Some(position) = edited.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited.len() > bytes.len())
+        {
+            let mutated_text = [&edited[..position], b"(j", &edited[position + 2..]].concat();
+            analyse::<Check>(&project.view(path, mutated_text), CheckOptions::default());
         }
     }
 });

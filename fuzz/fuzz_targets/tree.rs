@@ -20,7 +20,7 @@ fuzz_target!(|bytes: &[u8]| {
     let path = Path::new(if bytes.first().is_some_and(|first| first % 2 == 1) { "x.F90" } else { "x.f90" });
     // In fixed form, `require :: x` declares x with a macro as its type. In free form, it is a template statement.
     let text = bytes.to_ascii_lowercase();
-    let is_of_template = TEMPLATE_WORDS.iter().any(|word| text.windows(word.len()).any(|part| part == *word));
+    let has_template_word = TEMPLATE_WORDS.iter().any(|word| text.windows(word.len()).any(|part| part == *word));
     for form in [FormChoice::Free, FormChoice::Fixed] {
         let options = SourceOptions { form, ..SourceOptions::default() };
         let tree = workspace::parse(path, bytes, &options);
@@ -37,7 +37,7 @@ fuzz_target!(|bytes: &[u8]| {
             let statements = &region.statements;
             assert!(statements.start <= statements.end && statements.end <= tree.statements.next_idx(), "{region:?}");
         }
-        if form == FormChoice::Free || !is_of_template {
+        if form == FormChoice::Free || !has_template_word {
             survives(&tree);
         }
     }
@@ -50,19 +50,21 @@ fn survives(tree: &Tree) {
     if text.windows(2).any(|pair| pair == b"__" || pair == b"/*") || text.contains(&b'#') {
         return;
     }
-    let written = lines(&text);
+    let printed_lines = lines(&text);
     let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
     // Add a blank, so that a carriage return at the end of a Hollerith constant is not read as a line ending.
     let ended = |line: &&[u8]| [*line, if line.ends_with(b"\r") { b" \n" } else { b"\n" }].concat();
-    let source: Vec<u8> = written.iter().flat_map(ended).collect();
-    let again = unparse(&nesting::parse(prescan("again.F90", source, &options)));
-    let read = lines(&again);
+    let source: Vec<u8> = printed_lines.iter().flat_map(ended).collect();
+    let reprinted_text = unparse(&nesting::parse(prescan("again.F90", source, &options)));
+    let read = lines(&reprinted_text);
     // The nesting may differ, and with it the indentation after a label.
-    let differ = |(one, other): &(&&[u8], &&[u8])| !one.iter().filter(is_ink).eq(other.iter().filter(is_ink));
-    if let Some((one, other)) = written.iter().zip(&read).find(differ) {
-        panic!("'{}' became '{}'", String::from_utf8_lossy(one), String::from_utf8_lossy(other));
+    let are_different = |(printed_line, reprinted_line): &(&&[u8], &&[u8])| {
+        !printed_line.iter().filter(is_ink).eq(reprinted_line.iter().filter(is_ink))
+    };
+    if let Some((printed_line, reprinted_line)) = printed_lines.iter().zip(&read).find(are_different) {
+        panic!("'{}' became '{}'", String::from_utf8_lossy(printed_line), String::from_utf8_lossy(reprinted_line));
     }
-    assert_eq!(written.len(), read.len(), "statements were lost");
+    assert_eq!(printed_lines.len(), read.len(), "statements were lost");
 }
 
 /// Returns the lines of a printed tree without indentation, omitting the statements that were not parsed.

@@ -18,21 +18,21 @@ pub(super) fn describe(
     database: Option<&Path>,
     roots: &SourceRoots,
 ) -> anyhow::Result<BuildDescription> {
-    let here = std::env::current_dir().unwrap_or_default();
-    let readable = |path: PathBuf| roots.enclose(&path).then(|| paths::below(&here, &path));
+    let working_directory = std::env::current_dir().unwrap_or_default();
+    let readable = |path: PathBuf| roots.enclose(&path).then(|| paths::below(&working_directory, &path));
     let mut build = BuildDescription::default();
     for directory in directories {
         if let Some(manifest) = readable(directory.join(MANIFEST_NAME)) {
             build.add_manifest(&manifest);
         }
         if database.is_none()
-            && let Some(found) = BuildDescription::find_database(directory).and_then(readable)
+            && let Some(discovered_database) = BuildDescription::find_database(directory).and_then(readable)
         {
-            build.add_database(&found)?;
+            build.add_database(&discovered_database)?;
         }
     }
-    if let Some(named) = database.filter(|&path| path != Path::new(NO_FILE)) {
-        build.add_database(named)?;
+    if let Some(named_database) = database.filter(|&path| path != Path::new(NO_FILE)) {
+        build.add_database(named_database)?;
     }
     Ok(build)
 }

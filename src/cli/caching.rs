@@ -32,8 +32,9 @@ impl RunCache {
         }
         let source = &settings.source;
         let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.place.as_str()).collect();
-        let reading = (&source.undefines, &*source.build, source.roots.projects(), source.omits_unused_declarations);
-        let scope = (settings.show(), facts, reading);
+        let read_options =
+            (&source.undefines, &*source.build, source.roots.projects(), source.omits_unused_declarations);
+        let scope = (settings.show(), facts, read_options);
         let cache = Arc::new(Cache::open(Cache::directory()?, &scope).ok()?);
         Some(RunCache { cache, log: InputLog::start(&mut settings.source), output_key: None })
     }

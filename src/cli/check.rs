@@ -313,14 +313,14 @@ impl<C: FindingCommand> Task for CheckTask<C> {
             CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
             CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
         };
-        let others = match summary.other_fixes {
+        let fix_specs_hint = match summary.other_fixes {
             0 => String::new(),
             count => format!(
                 "{} could be fixed with --fix-specs, which accepts the code as it is",
                 counted(count, "finding")
             ),
         };
-        let mut lines = vec![self.checker.sentence(summary, &self.output_settings), others, edit_line];
+        let mut lines = vec![self.checker.sentence(summary, &self.output_settings), fix_specs_hint, edit_line];
         lines.retain(|line| !line.is_empty());
         lines.join("\n")
     }

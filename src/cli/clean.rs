@@ -12,8 +12,8 @@ pub(super) fn run(terminal: &mut Terminal) -> anyhow::Result<Exit> {
         terminal.note("there is no cache directory");
         return Ok(Exit::Clean);
     };
-    let shown = directory.display();
-    let bytes = Cache::clear(&directory).with_context(|| format!("cannot empty the cache in '{shown}'"))?;
-    terminal.note(&format!("removed {} kB from '{shown}'", bytes.div_ceil(1000)));
+    let directory_name = directory.display();
+    let bytes = Cache::clear(&directory).with_context(|| format!("cannot empty the cache in '{directory_name}'"))?;
+    terminal.note(&format!("removed {} kB from '{directory_name}'", bytes.div_ceil(1000)));
     Ok(Exit::Clean)
 }

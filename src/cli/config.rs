@@ -226,12 +226,12 @@ impl ConfigFile {
         self.typed.push((start, setting.to_owned()));
         // Pad the text so that its spans come after those of the file.
         let text = format!("{}{setting}", " ".repeat(start));
-        let wrong = |error: toml::de::Error| self.error(&(start..start), &message_of(&error));
-        let root = DeTable::parse(&text).map_err(wrong)?;
+        let convert_error = |error: toml::de::Error| self.error(&(start..start), &message_of(&error));
+        let root = DeTable::parse(&text).map_err(convert_error)?;
         if let Some(UnknownKey { span, message }) = first_unknown_key(root.get_ref()) {
             return Err(self.error(&span, &message));
         }
-        let typed: Config = toml::from_str(&text).map_err(wrong)?;
+        let typed: Config = toml::from_str(&text).map_err(convert_error)?;
         self.config = typed.or(std::mem::take(&mut self.config));
         Ok(self)
     }
@@ -240,19 +240,19 @@ impl ConfigFile {
 impl Config {
     /// Merges two configurations, preferring this one. The `[[files]]` tables of both apply, with this one's last.
     fn or(self, other: Config) -> Config {
-        let is_here = |called: &Located<String>| {
-            let rule = RULES.find(&called.value);
-            rule.is_some() && self.rules.keys().any(|own| RULES.find(&own.value) == rule)
+        let is_overridden = |rule_name: &Located<String>| {
+            let rule = RULES.find(&rule_name.value);
+            rule.is_some() && self.rules.keys().any(|own_name| RULES.find(&own_name.value) == rule)
         };
-        let mut rules: RuleTable = other.rules.into_iter().filter(|(called, _)| !is_here(called)).collect();
+        let mut rules: RuleTable = other.rules.into_iter().filter(|(rule_name, _)| !is_overridden(rule_name)).collect();
         rules.extend(self.rules);
         let mut inputs = other.inputs;
         self.inputs.into_iter().for_each(|(data, sources)| {
-            inputs.retain(|known, _| known.value != data.value);
+            inputs.retain(|existing_data, _| existing_data.value != data.value);
             inputs.insert(data, sources);
         });
         let mut axes = other.axes;
-        axes.retain(|known, _| self.axes.keys().all(|own| own.value != known.value));
+        axes.retain(|inherited_axis, _| self.axes.keys().all(|own_axis| own_axis.value != inherited_axis.value));
         axes.extend(self.axes);
         Config {
             form: self.form.or(other.form),
@@ -293,16 +293,16 @@ fn message_of(error: &toml::de::Error) -> String {
 
 fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> anyhow::Error {
     let file = texts.root();
-    let at = file.line_column(span.map_or(0, |span| span.start as u32));
-    anyhow!("{}:{}:{}: {message}", file.path.display(), at.line, at.column)
+    let position = file.line_column(span.map_or(0, |span| span.start as u32));
+    anyhow!("{}:{}:{}: {message}", file.path.display(), position.line, position.column)
 }
 
 /// Returns the configuration for a run over these paths. This is the file passed to `--config`, or else the nearest
 /// configuration file above the paths, which must be the same for all paths. Settings from the command line override
 /// the file: a value of `--config` is a setting if it contains `=` and is not a file.
-pub(super) fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option<ConfigFile>> {
+pub(super) fn find(paths: &[PathBuf], config_arguments: &[String]) -> anyhow::Result<Option<ConfigFile>> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
-    let (settings, files): (Vec<&String>, Vec<&String>) = named.iter().partition(is_setting);
+    let (settings, files): (Vec<&String>, Vec<&String>) = config_arguments.iter().partition(is_setting);
     let file = match files[..] {
         [] => find_file(paths, None)?,
         [file] => find_file(paths, Some(Path::new(file)))?,
@@ -311,16 +311,16 @@ pub(super) fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option
     if settings.is_empty() {
         return Ok(file);
     }
-    let nothing = || {
+    let empty_config = || {
         let (directory, texts) = (paths::resolved(Path::new(".")), SourceTexts::new("--config", Vec::new()));
         ConfigFile { directory, config: Config::default(), is_named: false, texts, typed: Vec::new() }
     };
-    settings.into_iter().try_fold(file.unwrap_or_else(nothing), |file, text| file.with_typed(text)).map(Some)
+    settings.into_iter().try_fold(file.unwrap_or_else(empty_config), |file, text| file.with_typed(text)).map(Some)
 }
 
 /// Finds the configuration file.
-fn find_file(paths: &[PathBuf], named: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
-    if let Some(path) = named {
+fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
+    if let Some(path) = named_file {
         let is_manifest = path.file_name().is_some_and(|name| name == MANIFEST_NAME);
         let Some(file) = read(path, files::read_named(path), is_manifest)? else {
             bail!("'{}' has no table [extra.camfort]", path.display());
@@ -328,22 +328,22 @@ fn find_file(paths: &[PathBuf], named: Option<&Path>) -> anyhow::Result<Option<C
         return Ok(Some(ConfigFile { is_named: true, ..file }));
     }
     let starts: BTreeSet<PathBuf> = paths.iter().map(|path| directory_of(path)).collect();
-    let mut found: Option<(PathBuf, ConfigFile)> = None;
+    let mut first_config: Option<(PathBuf, ConfigFile)> = None;
     for start in starts {
-        match (above(&start)?, &found) {
+        match (above(&start)?, &first_config) {
             (None, _) => {}
-            (Some(file), None) => found = Some((start, file)),
+            (Some(file), None) => first_config = Some((start, file)),
             (Some(file), Some((_, first))) if file.directory == first.directory => {}
-            (Some(file), Some((other, first))) => bail!(
+            (Some(file), Some((first_start, first))) => bail!(
                 "'{}' is configured by '{}' and '{}' by '{}', but a run has one configuration: choose one with --config",
-                shown(other).display(),
+                shown(first_start).display(),
                 first.texts.root().path.display(),
                 shown(&start).display(),
                 file.texts.root().path.display(),
             ),
         }
     }
-    Ok(found.map(|(_, file)| file))
+    Ok(first_config.map(|(_, file)| file))
 }
 
 /// Returns the directory at which the search for a path's configuration starts.
@@ -358,20 +358,24 @@ fn directory_of(path: &Path) -> PathBuf {
 /// Returns the nearest configuration in a directory or above it.
 fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
     for directory in directory.ancestors() {
-        let (own, manifest) = (directory.join(OWN_NAME), directory.join(MANIFEST_NAME));
-        if let Some(file) = [&own, &manifest].into_iter().find(|file| leads_out(file)) {
+        let (config_path, manifest) = (directory.join(OWN_NAME), directory.join(MANIFEST_NAME));
+        if let Some(file) = [&config_path, &manifest].into_iter().find(|file| leads_out(file)) {
             bail!(
                 "'{}' is a symbolic link that leads out of its directory, or to a hidden file: pass it to --config to use it",
                 shown(file).display()
             );
         }
         // An entry with our name is meant for us, so it is an error if it is not a file.
-        let of_own = if own.symlink_metadata().is_ok() { read(&own, files::read(&own), false)? } else { None };
-        let of_manifest = if manifest.is_file() { read(&manifest, files::read(&manifest), true)? } else { None };
-        match (of_own, of_manifest) {
+        let standalone_config = if config_path.symlink_metadata().is_ok() {
+            read(&config_path, files::read(&config_path), false)?
+        } else {
+            None
+        };
+        let manifest_config = if manifest.is_file() { read(&manifest, files::read(&manifest), true)? } else { None };
+        match (standalone_config, manifest_config) {
             (Some(_), Some(_)) => bail!(
                 "'{}' and the table [extra.camfort] of '{}' configure the same directory: remove one of them",
-                shown(&own).display(),
+                shown(&config_path).display(),
                 shown(&manifest).display(),
             ),
             (Some(file), None) | (None, Some(file)) => return Ok(Some(file)),
@@ -392,7 +396,7 @@ fn leads_out(file: &Path) -> bool {
 /// Returns the path as messages show it.
 fn shown(path: &Path) -> PathBuf {
     match paths::below(&std::env::current_dir().unwrap_or_default(), path) {
-        here if here.as_os_str().is_empty() => PathBuf::from("."),
+        relative_path if relative_path.as_os_str().is_empty() => PathBuf::from("."),
         path => path,
     }
 }
@@ -409,18 +413,18 @@ fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::R
     let text = std::str::from_utf8(&texts.root().bytes).map_err(|error| {
         error_at(&texts, Some(error.valid_up_to()..error.valid_up_to()), "the file is not valid UTF-8")
     })?;
-    let wrong = |error: toml::de::Error| error_at(&texts, error.span(), &message_of(&error));
-    let root = DeTable::parse(text).map_err(wrong)?;
+    let convert_error = |error: toml::de::Error| error_at(&texts, error.span(), &message_of(&error));
+    let root = DeTable::parse(text).map_err(convert_error)?;
     let extra = || root.get_ref().get("extra")?.get_ref().as_table()?.get("camfort")?.get_ref().as_table();
-    let ours = if is_manifest { extra() } else { Some(root.get_ref()) };
-    if let Some(UnknownKey { span, message }) = ours.and_then(first_unknown_key) {
+    let camfort_table = if is_manifest { extra() } else { Some(root.get_ref()) };
+    if let Some(UnknownKey { span, message }) = camfort_table.and_then(first_unknown_key) {
         return Err(error_at(&texts, Some(span), &message));
     }
     let config = match is_manifest {
         true => toml::from_str(text).map(|manifest: Manifest| manifest.extra.and_then(|extra| extra.camfort)),
         false => toml::from_str(text).map(Some),
     };
-    let config = config.map_err(wrong)?;
+    let config = config.map_err(convert_error)?;
     let directory = paths::resolved(path).parent().map(Path::to_path_buf).unwrap_or_default();
     Ok(config.map(|config| ConfigFile { directory, config, is_named: false, texts, typed: Vec::new() }))
 }

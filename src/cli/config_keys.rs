@@ -18,11 +18,11 @@ pub(super) struct UnknownKey {
 
 /// Returns the keys of a table that the type `T` does not accept.
 pub(super) fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey> {
-    let known = known_keys::<T>();
-    let unknown = table.keys().filter(|key| !known.contains(&key.get_ref().as_ref()));
+    let accepted_keys = known_keys::<T>();
+    let unknown = table.keys().filter(|key| !accepted_keys.contains(&key.get_ref().as_ref()));
     let unknown = unknown.map(|key| UnknownKey {
         span: key.span(),
-        message: format!("unknown key '{}'; {}", key.get_ref(), hint(key.get_ref(), known)),
+        message: format!("unknown key '{}'; {}", key.get_ref(), hint(key.get_ref(), accepted_keys)),
     });
     unknown.collect()
 }

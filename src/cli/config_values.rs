@@ -103,7 +103,7 @@ pub(super) fn names<T: Choice>() -> Vec<String> {
 
 /// Returns the name of an option value, as it is written on the command line.
 pub(super) fn name<T: Choice>(value: &T) -> String {
-    let choice = T::choices().into_iter().find(|(other, _)| other == value);
+    let choice = T::choices().into_iter().find(|(candidate, _)| candidate == value);
     choice.map_or_else(String::new, |(_, possible)| possible.get_name().to_owned())
 }
 
@@ -120,8 +120,8 @@ impl<'de, T: Choice> Deserialize<'de> for EnumValue<T> {
 
             fn visit_str<E: Error>(self, word: &str) -> Result<Self::Value, E> {
                 let names = names::<T>();
-                let known: Vec<&str> = names.iter().map(String::as_str).collect();
-                let unknown = || E::custom(format!("unknown value '{word}'; {}", hint(word, &known)));
+                let known_words: Vec<&str> = names.iter().map(String::as_str).collect();
+                let unknown = || E::custom(format!("unknown value '{word}'; {}", hint(word, &known_words)));
                 T::from_name(word).map(EnumValue).ok_or_else(unknown)
             }
         }
@@ -130,17 +130,17 @@ impl<'de, T: Choice> Deserialize<'de> for EnumValue<T> {
 }
 
 /// Returns the known word of which `unknown` is probably a misspelling.
-pub(super) fn nearest<'k>(unknown: &str, known: &[&'k str]) -> Option<&'k str> {
+pub(super) fn nearest<'k>(unknown: &str, known_words: &[&'k str]) -> Option<&'k str> {
     let distance = |word: &str| strsim::damerau_levenshtein(&unknown.to_lowercase(), &word.to_lowercase());
-    let word = known.iter().min_by_key(|word| distance(word))?;
+    let word = known_words.iter().min_by_key(|word| distance(word))?;
     (distance(word) <= 1 + word.len() / 4).then_some(word)
 }
 
 /// Returns a hint for an unknown word: the most similar known word, or all known words if none is similar.
-pub(super) fn hint(unknown: &str, known: &[&str]) -> String {
-    match nearest(unknown, known) {
+pub(super) fn hint(unknown: &str, known_words: &[&str]) -> String {
+    match nearest(unknown, known_words) {
         Some(word) => format!("did you mean '{word}'?"),
-        None => format!("expected one of {}", known.join(", ")),
+        None => format!("expected one of {}", known_words.join(", ")),
     }
 }
 
@@ -163,7 +163,9 @@ impl<'de> Deserialize<'de> for LineLength {
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<Self::Value, E> {
-                line_length(text).map(LineLength).map_err(|wanted| E::custom(format!("'{text}' is not {wanted}")))
+                line_length(text)
+                    .map(LineLength)
+                    .map_err(|expectation| E::custom(format!("'{text}' is not {expectation}")))
             }
         }
         deserializer.deserialize_any(Columns)
@@ -181,7 +183,7 @@ impl TryFrom<String> for RuleUrl {
 
     fn try_from(text: String) -> Result<Self, String> {
         let has_scheme = ["https://", "http://", "file://"].iter().any(|scheme| text.starts_with(scheme));
-        match has_scheme && text.contains("{code}") && text.chars().all(|c| c.is_ascii_graphic()) {
+        match has_scheme && text.contains("{code}") && text.chars().all(|character| character.is_ascii_graphic()) {
             true => Ok(RuleUrl(text)),
             false => Err(format!("'{}' is not a URL that contains {{code}}", text.escape_debug())),
         }
@@ -194,9 +196,9 @@ mod tests {
 
     #[test]
     fn the_nearest_word_is_named_if_there_is_one() {
-        let known = ["form", "format", "fixed-line-length"];
-        assert_eq!(hint("fxied-line-lenght", &known), "did you mean 'fixed-line-length'?");
-        assert_eq!(hint("Forn", &known), "did you mean 'form'?");
-        assert_eq!(hint("colour", &known), "expected one of form, format, fixed-line-length");
+        let known_words = ["form", "format", "fixed-line-length"];
+        assert_eq!(hint("fxied-line-lenght", &known_words), "did you mean 'fixed-line-length'?");
+        assert_eq!(hint("Forn", &known_words), "did you mean 'form'?");
+        assert_eq!(hint("colour", &known_words), "expected one of form, format, fixed-line-length");
     }
 }

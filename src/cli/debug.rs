@@ -33,19 +33,19 @@ pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow
 
 fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let path = arguments.file.as_path();
-    let named = [path.to_path_buf()];
-    let settings = Settings::load(&named, arguments.source.flags(), &arguments.source.config)?;
+    let named_paths = [path.to_path_buf()];
+    let settings = Settings::load(&named_paths, arguments.source.flags(), &arguments.source.config)?;
     let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     settings.report_refused(terminal);
     let driver = Driver::new(Some(1))?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
-    let rest = || discovery::rest_of_projects(&named, &exclusions);
+    let rest = || discovery::rest_of_projects(&named_paths, &exclusions);
     let other_files = match phase {
         Phase::Statements | Phase::Tree | Phase::Unparse => OtherFiles::Never,
         Phase::Names | Phase::Flow | Phase::Computations => OtherFiles::ForMissingModules(&rest),
         Phase::Obligations | Phase::Axes => OtherFiles::Always(&rest),
     };
-    let project = driver.project(&named, &named, settings.source.clone(), other_files, None, || ());
+    let project = driver.project(&named_paths, &named_paths, settings.source.clone(), other_files, None, || ());
     let text = driver.install(|| dump(phase, &project, path, bytes, &settings));
     terminal.print(&text)?;
     Ok(Exit::Clean)

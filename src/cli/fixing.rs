@@ -45,21 +45,21 @@ impl FileFixes {
             repairs.iter().filter_map(|(&line, parts)| edit::repaired_line(&view.tree().source, line, parts)).collect();
         let in_code = without_new_errors(view, &proposed, check);
         repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
-        let of_finding = |finding: &Finding| match (&finding.fix, extent) {
+        let changes_for = |finding: &Finding| match (&finding.fix, extent) {
             (Some(fix), FixScope::Specifications) => Some(fix.changes.clone()),
             (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
             (None, _) => None,
         };
-        let fixed: Vec<Vec<LineChange>> = findings.iter().filter_map(of_finding).collect();
-        let is_other = |finding: &&Finding| {
-            finding.fix.is_some() && of_finding(finding).is_none() && !is_repaired(finding, &repairs)
+        let fixed: Vec<Vec<LineChange>> = findings.iter().filter_map(changes_for).collect();
+        let needs_fix_specs = |finding: &&Finding| {
+            finding.fix.is_some() && changes_for(finding).is_none() && !is_repaired(finding, &repairs)
         };
         FileFixes {
             repairs_code: !in_code.is_empty(),
             lines: edit::in_turn(in_code.iter().chain(fixed.iter().flatten())),
             comment_fixes: fixed.len(),
             has_deferred,
-            others: findings.iter().filter(is_other).count(),
+            others: findings.iter().filter(needs_fix_specs).count(),
         }
     }
 
@@ -105,16 +105,16 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
         errors.map(|finding| (finding.location.path, finding.location.start.line, finding.message)).collect()
     };
     let before = LazyCell::new(|| errors(view.bytes()));
-    let (mut kept, mut pending) = (Vec::new(), vec![lines]);
-    while let Some(some) = pending.pop() {
-        if some.is_empty() || errors(&edit::change(view.bytes(), some)).is_subset(&before) {
-            kept.extend_from_slice(some);
-        } else if some.len() > 1 {
-            let (first, last) = some.split_at(some.len() / 2);
+    let (mut accepted_lines, mut pending) = (Vec::new(), vec![lines]);
+    while let Some(batch) = pending.pop() {
+        if batch.is_empty() || errors(&edit::change(view.bytes(), batch)).is_subset(&before) {
+            accepted_lines.extend_from_slice(batch);
+        } else if batch.len() > 1 {
+            let (first, last) = batch.split_at(batch.len() / 2);
             pending.extend([last, first]);
         }
     }
-    kept
+    accepted_lines
 }
 
 /// Returns the code change that a finding suggests, if it is the only change that would remove the finding.

@@ -106,17 +106,17 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     settings.report_refused(terminal);
     let driver = Driver::new(options.jobs)?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
-    let found = discovery::find(&paths.paths, &exclusions);
-    run::report_skipped(&found, options.verbose, terminal);
-    for (path, reason) in &found.unreadable {
+    let discovery = discovery::find(&paths.paths, &exclusions);
+    run::report_skipped(&discovery, options.verbose, terminal);
+    for (path, reason) in &discovery.unreadable {
         terminal.note(&format!("error: cannot read '{}': {reason}", path.display()));
     }
-    if found.files.is_empty() && found.unreadable.is_empty() {
-        run::report_no_files(&found, terminal);
+    if discovery.files.is_empty() && discovery.unreadable.is_empty() {
+        run::report_no_files(&discovery, terminal);
     }
-    let versions = base::open(&arguments.base, &paths.paths, found.files, &settings.source, &exclusions)?;
+    let versions = base::open(&arguments.base, &paths.paths, discovery.files, &settings.source, &exclusions)?;
     let exit = compare(&driver, arguments, &settings, versions, terminal)?;
-    Ok(if found.unreadable.is_empty() { exit } else { Exit::Failure })
+    Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
 }
 
 /// Compares the program with the older version that `--base` names, and reports the findings.
@@ -218,7 +218,10 @@ struct EditedFiles {
 
 impl EditedFiles {
     fn add(&mut self, path: &Path, text: EditedText) {
-        self.texts.entry(path.to_owned()).and_modify(|known| known.new.clone_from(&text.new)).or_insert(text);
+        self.texts
+            .entry(path.to_owned())
+            .and_modify(|existing_text| existing_text.new.clone_from(&text.new))
+            .or_insert(text);
     }
 
     /// Applies the replacements of the findings that the user would see. Returns whether any text changed.
@@ -230,7 +233,7 @@ impl EditedFiles {
         // A use inside subscripts is repaired before these subscripts move.
         stale.sort_by_cached_key(|finding| (finding.location.path.clone(), finding.location.end));
         let mut is_changed = false;
-        for findings in stale.chunk_by(|one, other| one.location.path == other.location.path) {
+        for findings in stale.chunk_by(|left, right| left.location.path == right.location.path) {
             let view = project.read(&findings[0].location.path)?;
             let check = |text: &[u8]| view.with_text(text.to_vec()).front_end_findings();
             let fixes = FileFixes::new(FixScope::Code, &view, findings, &check);
@@ -265,8 +268,8 @@ impl EditedFiles {
             });
         }
         self.errors.iter().for_each(|error| terminal.note(&format!("error: {error:#}")));
-        let mut shown = self.texts.iter().filter(|_| settings.output.format.is_for_people());
-        shown.try_for_each(|(path, EditedText { old, new })| terminal.print(&edit::unified_diff(path, old, new)))
+        let mut diffed_files = self.texts.iter().filter(|_| settings.output.format.is_for_people());
+        diffed_files.try_for_each(|(path, EditedText { old, new })| terminal.print(&edit::unified_diff(path, old, new)))
     }
 }
 

@@ -46,8 +46,8 @@ pub(super) fn definition() -> Command {
     for (heading, names) in GROUPS {
         template += &format!("\n{header}{heading}:{header:#}\n");
         for name in names {
-            let about = program.find_subcommand(name).and_then(Command::get_about).unwrap_or_default();
-            template += &format!("  {literal}{name:<11}{literal:#}  {about}\n");
+            let description = program.find_subcommand(name).and_then(Command::get_about).unwrap_or_default();
+            template += &format!("  {literal}{name:<11}{literal:#}  {description}\n");
         }
     }
     program.help_template(format!("{template}\n{header}Options:{header:#}\n{{options}}"))
@@ -56,9 +56,10 @@ pub(super) fn definition() -> Command {
 /// Parses the arguments, the program's name first. An `Err` is a usage error, the help or the version.
 pub(super) fn parse(typed: impl IntoIterator<Item: Into<OsString> + Clone>) -> Result<Arguments, clap::Error> {
     let matches = definition().try_get_matches_from(typed)?;
-    if let Some((name, own)) = matches.subcommand()
-        && let Some(id) =
-            inapplicable_options(name).iter().find(|id| own.value_source(id) == Some(ValueSource::CommandLine))
+    if let Some((name, subcommand_matches)) = matches.subcommand()
+        && let Some(id) = inapplicable_options(name)
+            .iter()
+            .find(|id| subcommand_matches.value_source(id) == Some(ValueSource::CommandLine))
     {
         let message = format!("`{name}` has no option '--{}'\n", id.replace('_', "-"));
         return Err(clap::Error::raw(ErrorKind::UnknownArgument, message));

@@ -160,7 +160,7 @@ impl InferTask {
         let is_digest = mode == InferMode::Report && settings.format == Format::Full && !lists(arguments);
         let selection =
             ReportSelection { specifications: mode == InferMode::Report && !is_digest, reasons: arguments.why };
-        let asks = mode == InferMode::InPlace && !arguments.yes && is_interactive();
+        let needs_confirmation = mode == InferMode::InPlace && !arguments.yes && is_interactive();
         let options = &arguments.output_options;
         let contents = Contents::Entries(ListedComputation::NAME);
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
@@ -174,7 +174,7 @@ impl InferTask {
             output_settings,
             selection,
             is_digest,
-            asks,
+            asks: needs_confirmation,
             included: Mutex::default(),
             has_shares: options.statistics,
         })
@@ -231,7 +231,8 @@ impl Task for InferTask {
     ) -> FileOutcome<InferenceCounts> {
         let mut result = session.analyse(view);
         let mut findings = std::mem::take(&mut result.findings);
-        let annotated = result.inference.computations.iter().filter(|one| !one.specifications.is_empty());
+        let annotated =
+            result.inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
         let annotated: Vec<_> = annotated.map(|computation| computation.span).collect();
         let reporter = Reporter { rules: self.options.stencils.rules, levels: &self.options.stencils.levels };
         findings.extend(reporter.twin_findings_in(view, &annotated));
@@ -241,8 +242,8 @@ impl Task for InferTask {
             selection: self.selection,
             covered: result.covered.get(&computation.statement),
         });
-        let not_understood = view.not_understood();
-        let summary = file_summary(view, &not_understood);
+        let unparsed_statements = view.not_understood();
+        let summary = file_summary(view, &unparsed_statements);
         let listing = Some((summary, entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
@@ -284,8 +285,8 @@ impl Task for InferTask {
         }
         let mut lines = 0;
         let count = |_: &PathBuf, view: &FileView<'_>| session.analyse(view).insertions.len();
-        let exceeded = driver.each_file(project, files, PathBuf::as_path, count, |_, counted| {
-            lines += counted.unwrap_or(0);
+        let exceeded = driver.each_file(project, files, PathBuf::as_path, count, |_, insertion_count| {
+            lines += insertion_count.unwrap_or(0);
             if lines > UNASKED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let question =
@@ -299,10 +300,10 @@ impl Task for InferTask {
     fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
         let included = std::mem::take(&mut *self.included.lock().unwrap_or_else(PoisonError::into_inner));
         let mut outcome = FileOutcome::default();
-        for one in included {
-            let edited = edit::apply(&one.bytes, &one.insertions);
-            match edit::write_atomically(&one.path, &one.bytes, &edited) {
-                Ok(()) => self.count(&one.path, &one.insertions, &mut outcome),
+        for included_file in included {
+            let edited = edit::apply(&included_file.bytes, &included_file.insertions);
+            match edit::write_atomically(&included_file.path, &included_file.bytes, &edited) {
+                Ok(()) => self.count(&included_file.path, &included_file.insertions, &mut outcome),
                 Err(error) => outcome.failures.push(error.to_string()),
             }
         }
@@ -351,17 +352,17 @@ fn digest(path: &Path, result: &InferOutcome) -> String {
     let computations = &result.inference.computations;
     let specifications = computations.iter().flat_map(|computation| {
         let covered = result.covered.get(&computation.statement);
-        computation.specifications.iter().filter(move |one| remaining(one, covered).is_some())
+        computation.specifications.iter().filter(move |specification| remaining(specification, covered).is_some())
     });
-    let (trivial, telling): (Vec<_>, Vec<_>) = specifications.partition(|one| one.is_trivial());
-    let without: usize = computations.iter().map(|computation| computation.unspecified.len()).sum();
+    let (trivial, nontrivial): (Vec<_>, Vec<_>) = specifications.partition(|specification| specification.is_trivial());
+    let unspecified_count: usize = computations.iter().map(|computation| computation.unspecified.len()).sum();
     let mut parts = Vec::new();
-    if !telling.is_empty() || !trivial.is_empty() {
-        let all = counted(telling.len() + trivial.len(), "specification");
-        parts.push(format!("{all} to insert, {} beyond 'pointed'", telling.len()));
+    if !nontrivial.is_empty() || !trivial.is_empty() {
+        let total = counted(nontrivial.len() + trivial.len(), "specification");
+        parts.push(format!("{total} to insert, {} beyond 'pointed'", nontrivial.len()));
     }
-    if without > 0 {
-        parts.push(format!("{} without one", counted(without, "array")));
+    if unspecified_count > 0 {
+        parts.push(format!("{} without one", counted(unspecified_count, "array")));
     }
     match parts.is_empty() {
         true => String::new(),
@@ -458,8 +459,8 @@ fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Res
 /// Returns the path of a file's copy below `folder`. The file's path relative to the working directory is appended, or
 /// else its whole path without `..`.
 fn copy_path(folder: &Path, path: &Path) -> PathBuf {
-    let here = std::env::current_dir().unwrap_or_default();
-    let relative = path.strip_prefix(&here).unwrap_or(path);
+    let working_directory = std::env::current_dir().unwrap_or_default();
+    let relative = path.strip_prefix(&working_directory).unwrap_or(path);
     let names = relative.components().filter(|component| matches!(component, Component::Normal(_)));
     folder.join(names.collect::<PathBuf>())
 }
@@ -474,14 +475,14 @@ fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
 
 /// Fails if two files would get the same copy, or if a copy would overwrite its original.
 fn refuse_clashes(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
-    let mut taken: HashMap<PathBuf, &PathBuf> = HashMap::new();
+    let mut originals: HashMap<PathBuf, &PathBuf> = HashMap::new();
     for file in files {
         let copy = copy_path(folder, file);
         if copy.exists() && copy.canonicalize().ok() == file.canonicalize().ok() {
             bail!("--output '{}' would overwrite '{}' itself", folder.display(), file.display());
         }
-        if let Some(other) = taken.insert(copy, file) {
-            bail!("--output would write '{}' and '{}' to the same file", other.display(), file.display());
+        if let Some(other_file) = originals.insert(copy, file) {
+            bail!("--output would write '{}' and '{}' to the same file", other_file.display(), file.display());
         }
     }
     Ok(())

@@ -142,7 +142,7 @@ impl Task for InputsTask {
 
     fn finish(&self, session: &Session<'_, Inputs>) -> FileOutcome<()> {
         let mut plans = std::mem::take(&mut *self.plans.lock().unwrap_or_else(PoisonError::into_inner));
-        plans.sort_by(|one, other| one.0.cmp(&other.0));
+        plans.sort_by(|left, right| left.0.cmp(&right.0));
         let text = match (self.reference, plans.as_slice()) {
             (Some(format), _) => session.ask(|inputs, _| reference(inputs.catalogue(), format)),
             _ if !self.files.is_empty() => return session.ask(|inputs, _| self.check(inputs.catalogue(), &plans)),
@@ -235,9 +235,11 @@ impl DataCoverage {
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
             if !groups.unset.is_empty() {
-                let (named, others) = groups.unset.split_at(groups.unset.len().min(MAX_UNSET_NAMES));
-                let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
-                self.lines += &format!("{path}: not set, and no default is known: {}{more}\n", named.join(", "));
+                let (listed_names, omitted_names) = groups.unset.split_at(groups.unset.len().min(MAX_UNSET_NAMES));
+                let suffix =
+                    if omitted_names.is_empty() { String::new() } else { format!(" and {} more", omitted_names.len()) };
+                self.lines +=
+                    &format!("{path}: not set, and no default is known: {}{suffix}\n", listed_names.join(", "));
             }
         }
         match (&result.namelists, result.unchecked_from) {

@@ -67,13 +67,13 @@ impl SettingsMerge<'_> {
         self.lines.push(SettingLine { key: key.to_owned(), value, from });
     }
 
-    fn place<T>(&self, placed: &Located<T>) -> String {
-        self.file.map_or_else(String::new, |file| file.place(&placed.span))
+    fn place<T>(&self, setting: &Located<T>) -> String {
+        self.file.map_or_else(String::new, |file| file.place(&setting.span))
     }
 
-    fn error<T>(&self, placed: &Located<T>, message: &str) -> anyhow::Error {
+    fn error<T>(&self, setting: &Located<T>, message: &str) -> anyhow::Error {
         match self.file {
-            Some(file) => file.error(&placed.span, message),
+            Some(file) => file.error(&setting.span, message),
             None => anyhow::anyhow!("{message}"),
         }
     }
@@ -89,9 +89,9 @@ impl SettingsMerge<'_> {
     ) -> T {
         let (value, from) = match (flag, file) {
             (Some(value), _) => (value, "command line".to_owned()),
-            (None, Some(placed)) => {
-                let from = self.place(&placed);
-                (placed.value, from)
+            (None, Some(setting)) => {
+                let from = self.place(&setting);
+                (setting.value, from)
             }
             (None, None) => (default, "default".to_owned()),
         };
@@ -106,7 +106,7 @@ impl SettingsMerge<'_> {
         file: &Option<Located<EnumValue<T>>>,
         default: T,
     ) -> T {
-        let file = file.as_ref().map(|placed| placed.as_ref().map(|choice| choice.0));
+        let file = file.as_ref().map(|setting| setting.as_ref().map(|choice| choice.0));
         self.one(key, flag, file, default, |value| string(&name(value)))
     }
 
@@ -148,54 +148,56 @@ impl SettingsMerge<'_> {
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
     /// only if the configuration file has any.
     pub(super) fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
-        let mut found = Vec::new();
+        let mut data_files = Vec::new();
         for (typed, sources) in &config.inputs {
             let (name, path) = split(&typed.value);
             let below = |path: &Path| paths::resolved(&directory.join(path));
             let name = name.map(str::to_owned);
-            found.push(DataSettings { name, path: below(Path::new(path)), sources: below(&sources.value) });
+            data_files.push(DataSettings { name, path: below(Path::new(path)), sources: below(&sources.value) });
             let key = format!("inputs.{}", string(&typed.value));
             self.write(&key, string(&sources.value.display().to_string()), self.place(sources));
         }
-        found
+        data_files
     }
 
     /// Returns the array axes in the configuration's `[axes]` table. It is an error if a member of an axis is not a
     /// variable name, or is listed for two axes.
     pub(super) fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
-        let (mut stated, mut known) = (StatedAxes::new(), Vec::new());
+        let (mut stated_axes, mut assignments) = (StatedAxes::new(), Vec::new());
         for (axis, names) in &config.axes {
             for name in names {
                 let Some(spelling) = stated_spelling(&name.value) else {
                     return Err(self.error(name, &format!("'{}' is not the name of a variable", name.value)));
                 };
-                if let Some((_, other)) = known.iter().find(|&(own, other)| *own == spelling && *other != &axis.value) {
-                    return Err(self.error(name, &format!("'{spelling}' is already on axis '{other}'")));
+                if let Some((_, other_axis)) =
+                    assignments.iter().find(|&(member, other_axis)| *member == spelling && *other_axis != &axis.value)
+                {
+                    return Err(self.error(name, &format!("'{spelling}' is already on axis '{other_axis}'")));
                 }
-                known.push((spelling, &axis.value));
+                assignments.push((spelling, &axis.value));
             }
             let texts: Vec<String> = names.iter().map(|name| string(&name.value)).collect();
             self.write(&format!("axes.{}", string(&axis.value)), format!("[{}]", texts.join(", ")), self.place(axis));
-            stated.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
+            stated_axes.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
         }
-        Ok(stated)
+        Ok(stated_axes)
     }
 
     /// Merges the maximum length of inserted comment lines. `--show-settings` lists it only if the configuration file
     /// sets it, because the default is unlimited.
     pub(super) fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
-        let placed = file.as_ref()?;
-        let from = self.place(placed);
-        self.write("line-length", placed.value.to_string(), from);
-        Some(placed.value.get())
+        let setting = file.as_ref()?;
+        let from = self.place(setting);
+        self.write("line-length", setting.value.to_string(), from);
+        Some(setting.value.get())
     }
 
     /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.
     pub(super) fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
-        let placed = file.as_ref()?;
-        let from = self.place(placed);
-        self.write("rule-url", string(&placed.value.0), from);
-        Some(placed.value.0.clone())
+        let setting = file.as_ref()?;
+        let from = self.place(setting);
+        self.write("rule-url", string(&setting.value.0), from);
+        Some(setting.value.0.clone())
     }
 
     /// Merges a list. Command-line items come first, because the first match wins.
@@ -210,14 +212,14 @@ impl SettingsMerge<'_> {
         if !flags.is_empty() {
             from.push("command line".to_owned());
         }
-        from.extend(file.as_ref().map(|placed| self.place(placed)));
+        from.extend(file.as_ref().map(|setting| self.place(setting)));
         if from.is_empty() {
             from.push("default".to_owned());
         }
-        let all: Vec<T> = flags.into_iter().chain(file.map(|placed| placed.value).unwrap_or_default()).collect();
-        let texts: Vec<String> = all.iter().map(text).collect();
+        let items: Vec<T> = flags.into_iter().chain(file.map(|setting| setting.value).unwrap_or_default()).collect();
+        let texts: Vec<String> = items.iter().map(text).collect();
         self.write(key, format!("[{}]", texts.join(", ")), from.join(" and "));
-        all
+        items
     }
 
     pub(super) fn fixed_line_length(&mut self, flag: Option<FixedLineLength>, config: &Config) -> FixedLineLength {
@@ -233,10 +235,12 @@ impl SettingsMerge<'_> {
         config: &Config,
         directory: &Path,
     ) -> Vec<PathBuf> {
-        let here = std::env::current_dir().unwrap_or_default();
-        let from_here = |path: &PathBuf| paths::below(&here, &directory.join(path));
-        let file =
-            config.include_paths.as_ref().map(|list| list.as_ref().map(|list| list.iter().map(from_here).collect()));
+        let working_directory = std::env::current_dir().unwrap_or_default();
+        let relative_path = |path: &PathBuf| paths::below(&working_directory, &directory.join(path));
+        let file = config
+            .include_paths
+            .as_ref()
+            .map(|list| list.as_ref().map(|list| list.iter().map(relative_path).collect()));
         self.list("include-paths", flags, file, |path| string(&paths::text(path)))
     }
 
@@ -260,13 +264,13 @@ impl SettingsMerge<'_> {
         let (path, from) = match (flag, configured.zip(self.file)) {
             (None, None) => return Ok(None),
             (Some(path), _) => (path, "command line".to_owned()),
-            (None, Some((placed, _))) if placed.value == Path::new(NO_FILE) => (NO_FILE.into(), self.place(placed)),
-            (None, Some((placed, file))) => {
-                let here = std::env::current_dir().unwrap_or_default();
-                let path = paths::below(&here, &file.directory.join(&placed.value));
+            (None, Some((setting, _))) if setting.value == Path::new(NO_FILE) => (NO_FILE.into(), self.place(setting)),
+            (None, Some((setting, file))) => {
+                let working_directory = std::env::current_dir().unwrap_or_default();
+                let path = paths::below(&working_directory, &file.directory.join(&setting.value));
                 let refusal = format!("this file is hidden or lies outside of the project: pass it to --{key}");
-                ensure!(file.is_choice(&placed.span) || roots.enclose(&path), self.error(placed, &refusal));
-                (path, self.place(placed))
+                ensure!(file.is_choice(&setting.span) || roots.enclose(&path), self.error(setting, &refusal));
+                (path, self.place(setting))
             }
         };
         self.write(key, string(&paths::text(&path)), from);
@@ -277,34 +281,44 @@ impl SettingsMerge<'_> {
     /// compilation database are trusted like `-I` only if the user named the database.
     pub(super) fn build(
         &mut self,
-        named: &[PathBuf],
+        named_paths: &[PathBuf],
         flags: &Flags,
         config: &Config,
         directory: &Path,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
-        let roots = self.roots(named, flags, directory, Vec::new());
+        let roots = self.roots(named_paths, flags, directory, Vec::new());
         let configured = config.compile_commands.as_ref();
         let database = self.path("compile-commands", flags.compile_commands.clone(), configured, &roots)?;
         let is_chosen = flags.compile_commands.is_some()
-            || configured.zip(self.file).is_some_and(|(placed, file)| file.is_choice(&placed.span));
-        let build = build::describe(&searched_directories(named, &roots, false), database.as_deref(), &roots)?;
+            || configured.zip(self.file).is_some_and(|(setting, file)| file.is_choice(&setting.span));
+        let build = build::describe(&searched_directories(named_paths, &roots, false), database.as_deref(), &roots)?;
         self.refused.extend(build.warnings.iter().cloned());
         if let (None, Some(path)) = (&database, build.databases.first()) {
             self.write("compile-commands", string(&paths::text(path)), "found".to_owned());
         }
         let trusted = if is_chosen { build.include_directories() } else { Vec::new() };
-        Ok((build, self.roots(named, flags, directory, trusted)))
+        Ok((build, self.roots(named_paths, flags, directory, trusted)))
     }
 
     /// Returns the directories from which sources may be read. The command line and an explicitly named configuration
     /// file are trusted. A configuration file that was found by searching is not trusted, because it may have come with
     /// the sources.
-    fn roots(&self, named: &[PathBuf], flags: &Flags, directory: &Path, of_build: Vec<PathBuf>) -> SourceRoots {
+    fn roots(
+        &self,
+        named_paths: &[PathBuf],
+        flags: &Flags,
+        directory: &Path,
+        build_directories: Vec<PathBuf>,
+    ) -> SourceRoots {
         let chosen =
             |file: &'_ &ConfigFile| file.config.include_paths.as_ref().is_some_and(|list| file.is_choice(&list.span));
-        let of_file = self.file.filter(chosen).and_then(|file| file.config.include_paths.as_ref());
-        let of_file = of_file.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
-        SourceRoots::new(named, flags.include.iter().cloned().chain(of_file).chain(of_build))
+        let include_setting = self.file.filter(chosen).and_then(|file| file.config.include_paths.as_ref());
+        let configured_directories =
+            include_setting.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
+        SourceRoots::new(
+            named_paths,
+            flags.include.iter().cloned().chain(configured_directories).chain(build_directories),
+        )
     }
 
     /// Returns the exclusion globs of the configuration file.
@@ -331,9 +345,9 @@ impl SettingsMerge<'_> {
         if !config.rules.is_empty() {
             self.write("\n[rules]", String::new(), String::new());
         }
-        for (called, level) in &config.rules {
-            let from = self.place(called);
-            self.write(&string(&called.value), string(&name(&level.value.0)), from);
+        for (rule_name, level) in &config.rules {
+            let from = self.place(rule_name);
+            self.write(&string(&rule_name.value), string(&name(&level.value.0)), from);
         }
         Ok(levels)
     }
@@ -341,12 +355,12 @@ impl SettingsMerge<'_> {
     /// Resolves a table of rules and levels.
     fn rules(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
         let mut rules = BTreeMap::new();
-        for (called, level) in table.iter().filter(|(called, _)| RULES.find_retired(&called.value).is_none()) {
-            let Some(rule) = RULES.find(&called.value) else {
-                return Err(self.error(called, &no_rule(&called.value)));
+        for (rule_name, level) in table.iter().filter(|(rule_name, _)| RULES.find_retired(&rule_name.value).is_none()) {
+            let Some(rule) = RULES.find(&rule_name.value) else {
+                return Err(self.error(rule_name, &no_rule(&rule_name.value)));
             };
             if rules.insert(rule, level.value.0).is_some() {
-                return Err(self.error(called, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
+                return Err(self.error(rule_name, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
             }
         }
         Ok(rules)
@@ -359,7 +373,7 @@ impl SettingsMerge<'_> {
         tables: &[FilesTable],
         allowed: bool,
     ) -> anyhow::Result<FileForms> {
-        let mut special = Vec::new();
+        let mut overrides = Vec::new();
         for table in tables {
             let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
             self.check_glob(glob)?;
@@ -388,8 +402,8 @@ impl SettingsMerge<'_> {
                 }
             }
             if let Some((first, _)) = rules.first_key_value() {
-                let text = |(called, level): (&Located<String>, &Located<EnumValue<Level>>)| {
-                    format!("{} = {}", string(&called.value), string(&name(&level.value.0)))
+                let text = |(rule_name, level): (&Located<String>, &Located<EnumValue<Level>>)| {
+                    format!("{} = {}", string(&rule_name.value), string(&name(&level.value.0)))
                 };
                 let texts: Vec<String> = rules.iter().map(text).collect();
                 let from = self.place(first);
@@ -398,7 +412,7 @@ impl SettingsMerge<'_> {
             let expansion = preprocess.as_ref().map(|command| self.command(command, allowed)).transpose()?.flatten();
             let owned =
                 |list: &Option<Located<Vec<String>>>| list.as_ref().map_or_else(Vec::new, |list| list.value.clone());
-            special.push(SpecialFiles {
+            overrides.push(SpecialFiles {
                 types: owned(types),
                 defines: owned(define),
                 expansion,
@@ -407,7 +421,7 @@ impl SettingsMerge<'_> {
                 fixed_line_length: fixed_line_length.as_ref().map(|length| length.value.0),
             });
         }
-        FileForms::new(directory, special)
+        FileForms::new(directory, overrides)
             .map_err(|(number, error)| self.error(&tables[number].glob, &error.to_string()))
     }
 
@@ -436,10 +450,10 @@ impl SettingsMerge<'_> {
 
 /// Returns the directories to search: the project that contains each path, unless the run is isolated, and each named
 /// directory that is outside these projects.
-pub(super) fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
+pub(super) fn searched_directories(named_paths: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
     let mut directories = if is_isolated { Vec::new() } else { roots.projects().to_vec() };
-    for directory in named.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {
-        if !directories.iter().any(|known| directory.starts_with(known)) {
+    for directory in named_paths.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {
+        if !directories.iter().any(|ancestor| directory.starts_with(ancestor)) {
             directories.push(directory);
         }
     }
@@ -449,7 +463,7 @@ pub(super) fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_is
 /// Returns the error message for a word that is not a rule's code, name or code prefix.
 fn no_rule(word: &str) -> String {
     let hint = match nearest(word, &RULES.words()) {
-        Some(near) => format!("did you mean '{near}'?"),
+        Some(suggestion) => format!("did you mean '{suggestion}'?"),
         None => "`camfort-rs explain` lists the rules".to_owned(),
     };
     format!("unknown rule '{word}'; {hint}")
@@ -467,10 +481,11 @@ pub(super) fn select(levels: &mut Levels, selected: &[String], ignored: &[String
         }
         Ok(rules)
     };
-    let (mut on, off) = (rules("select", selected)?, rules("ignore", ignored)?);
-    on.extend(selected.iter().filter_map(|word| RULES.find_retired(word)).map(|retired| retired.successor));
+    let (mut selected_rules, ignored_rules) = (rules("select", selected)?, rules("ignore", ignored)?);
+    selected_rules.extend(selected.iter().filter_map(|word| RULES.find_retired(word)).map(|retired| retired.successor));
     selected.iter().filter_map(|word| RULES.find(word)).for_each(|rule| levels.turn_on(rule));
-    let is_off = |rule: &&'static Rule| off.contains(rule) || (!selected.is_empty() && !on.contains(rule));
+    let is_off =
+        |rule: &&'static Rule| ignored_rules.contains(rule) || (!selected.is_empty() && !selected_rules.contains(rule));
     RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));
     Ok(())
 }

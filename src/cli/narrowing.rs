@@ -107,17 +107,21 @@ impl KnownFindings {
     /// # Errors
     ///
     /// When the baseline or the revision can't be read.
-    pub(super) fn new(arguments: &NarrowingArguments, file: Option<&Path>, named: &[PathBuf]) -> anyhow::Result<Self> {
-        let NarrowingArguments { write_baseline, ref since, staged, .. } = *arguments;
+    pub(super) fn new(
+        arguments: &NarrowingArguments,
+        file: Option<&Path>,
+        named_paths: &[PathBuf],
+    ) -> anyhow::Result<Self> {
+        let NarrowingArguments { write_baseline, since: ref base_revision, staged, .. } = *arguments;
         ensure!(file.is_some() || !write_baseline, "--write-baseline needs --baseline, or `baseline` in camfort.toml");
-        let first = named.first().map_or(Path::new("."), PathBuf::as_path);
+        let first = named_paths.first().map_or(Path::new("."), PathBuf::as_path);
         let index = staged.then(|| revision::read_staged(first)).transpose()?;
         let read = |name| {
             revision::read_base(name, first, index.as_ref()).with_context(|| format!("cannot compare with '{name}'"))
         };
         Ok(KnownFindings {
             baseline: file.map(|file| BaselineUse::open(file, write_baseline)).transpose()?,
-            revision: since.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
+            revision: base_revision.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
             staged: index,
         })
     }
@@ -156,53 +160,53 @@ impl BaselineUse {
         let (directory, name) = (paths::resolved(&file.join("..")), file.display());
         ensure!(is_to_be_written || file.exists(), "cannot read the baseline '{name}': --write-baseline creates it");
         // Reading the old file first also keeps a configuration from having any other file overwritten.
-        let known = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
+        let baseline = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
             true => Baseline::new(&directory),
             false => {
                 let text = files::read_text(file).with_context(|| format!("cannot read '{name}'"))?;
                 // Writing the baseline again is the way to resolve a merge conflict in it.
-                let is_kept = |line: &&str| !(is_to_be_written && line.starts_with(['<', '|', '=', '>']));
-                let text = String::from_iter(text.split_inclusive('\n').filter(is_kept));
+                let should_keep = |line: &&str| !(is_to_be_written && line.starts_with(['<', '|', '=', '>']));
+                let text = String::from_iter(text.split_inclusive('\n').filter(should_keep));
                 Baseline::parse(&text, &directory).with_context(|| format!("'{name}'"))?
             }
         };
-        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known, found: Mutex::default() })
+        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, found: Mutex::default() })
     }
 
     fn apply(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
-        found.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
-        found.findings.extend(self.known.describe(texts, findings));
+        let mut current_run = self.found.lock().unwrap_or_else(PoisonError::into_inner);
+        current_run.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
+        current_run.findings.extend(self.known.describe(texts, findings));
         if self.is_to_be_written { findings.clear() } else { self.known.remove_known(texts, findings) }
     }
 
     /// Ends a run of a command. The run says nothing about the entries of files and rules that it did not check.
     /// Returns a sentence for the user, which is empty if the baseline played no part.
     fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<String> {
-        let found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
+        let current_run = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file.display();
         let source = |entry: &KnownFinding| self.file.with_file_name(&entry.path);
         let was_checked = |entry: &KnownFinding| {
             let has_run =
                 |rule: &'static Rule| rule.commands.contains(&command) && levels.is_any_on(&[rule], &source(entry));
-            found.files.contains(&entry.path) && RULES.find(&entry.code).is_none_or(has_run)
+            current_run.files.contains(&entry.path) && RULES.find(&entry.code).is_none_or(has_run)
         };
-        let (present, other): (Vec<_>, Vec<_>) =
-            self.known.findings().iter().partition(|finding| found.findings.contains(finding));
+        let (present, absent): (Vec<_>, Vec<_>) =
+            self.known.findings().iter().partition(|finding| current_run.findings.contains(finding));
         if self.is_to_be_written {
             ensure!(!failed, "'{file}' was not written, because some files could not be checked");
-            let kept = other.into_iter().filter(|entry| !was_checked(entry) && source(entry).exists());
-            let baseline = self.known.with_findings(kept.chain(&found.findings).cloned().collect());
+            let unchecked_entries = absent.into_iter().filter(|entry| !was_checked(entry) && source(entry).exists());
+            let baseline = self.known.with_findings(unchecked_entries.chain(&current_run.findings).cloned().collect());
             edit::write_new(&self.file, baseline.text().as_bytes())
                 .with_context(|| format!("cannot write '{file}'"))?;
             return Ok(format!("{} written to '{file}'", counted(baseline.findings().len(), "finding")));
         }
-        let gone = other.iter().filter(|entry| was_checked(entry)).count();
+        let resolved_count = absent.iter().filter(|entry| was_checked(entry)).count();
         let sentence = format!("{} hidden by the baseline '{file}'", counted(present.len(), "finding"));
-        Ok(match gone {
+        Ok(match resolved_count {
             0 if present.is_empty() => String::new(),
             0 => sentence,
-            _ => format!("{sentence}; {gone} no longer found (`--write-baseline` updates the baseline)"),
+            _ => format!("{sentence}; {resolved_count} no longer found (`--write-baseline` updates the baseline)"),
         })
     }
 }

@@ -39,7 +39,7 @@ fn report_internal_error(error: &PanicHookInfo<'_>) {
     let message = error.payload_as_str().unwrap_or_default();
     let mut output = EscapingWriter::new(io::stderr().lock());
     let _ = match error.location() {
-        Some(place) => writeln!(output, "error: internal error at {place}: {message}"),
+        Some(location) => writeln!(output, "error: internal error at {location}: {message}"),
         None => writeln!(output, "error: internal error: {message}"),
     };
 }

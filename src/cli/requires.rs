@@ -114,17 +114,17 @@ impl Task for RequiresTask {
         let mut outcome = session.analyse(view);
         let mut findings = std::mem::take(&mut outcome.findings);
         filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
-        let not_understood = view.not_understood();
-        let file = file_summary(view, &not_understood);
+        let unparsed_statements = view.not_understood();
+        let file = file_summary(view, &unparsed_statements);
         let (entries, counts) = self.selection.entries(&outcome);
         let summary = Summary::new(view, counts);
         if let Some(printing) = &self.schema {
             if let Some(procedure) =
-                outcome.procedures.iter().find(|it| Some(&it.name) == self.selection.entry.as_ref())
+                outcome.procedures.iter().find(|procedure| Some(&procedure.name) == self.selection.entry.as_ref())
             {
                 let text = format!("{:#}\n", schema(procedure, printing.approximate));
-                let mut found = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
-                found.insert(view.path().to_path_buf(), text);
+                let mut schemas = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
+                schemas.insert(view.path().to_path_buf(), text);
             }
             return FileOutcome { summary, ..FileOutcome::default() };
         }
@@ -152,7 +152,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     let RequiresArguments {
         paths,
         entry,
-        all,
+        all: lists_all,
         schema,
         approximate,
         undecided,
@@ -177,15 +177,20 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
-    let all = *all || is_complete;
-    let selection = RequirementSelection { entry, inner_procedures: is_complete, all, undecided: *undecided || all };
+    let lists_all = *lists_all || is_complete;
+    let selection = RequirementSelection {
+        entry,
+        inner_procedures: is_complete,
+        all: lists_all,
+        undecided: *undecided || lists_all,
+    };
     let task = RequiresTask { options, narrowing: narrowing.clone(), output_settings, selection, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
     if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)
         && !output_options.show_settings
     {
-        let found = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(text) = found.values().next() else { bail!("procedure '{entry}' was not found") };
+        let schemas = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(text) = schemas.values().next() else { bail!("procedure '{entry}' was not found") };
         terminal.print(text.as_bytes())?;
     }
     Ok(exit)

@@ -42,7 +42,7 @@ mod tests {
         let words = RULES.words();
         assert_eq!(words.iter().collect::<BTreeSet<_>>().len(), 2 * RULES.rules().count());
         let codes: Vec<&str> = RULES.rules().map(|rule| rule.code).collect();
-        assert!(codes.chunk_by(|one, next| one[..1] == next[..1]).all(|list| list.is_sorted()));
+        assert!(codes.chunk_by(|previous, next| previous[..1] == next[..1]).all(|list| list.is_sorted()));
         for rule in RULES.rules() {
             let texts = [rule.code, rule.name, rule.explanation, &rule.bad_example.text(), &rule.good_example.text()];
             assert!(texts.iter().all(|text| !text.is_empty()), "{}", rule.code);

@@ -221,39 +221,39 @@ pub(super) fn run<T: Task>(
         return Ok(Exit::Clean);
     }
     let read_known = |arguments| KnownFindings::new(arguments, settings.baseline.as_deref(), &paths.named());
-    let known = task.narrowing().map(read_known).transpose()?.unwrap_or_default();
+    let known_findings = task.narrowing().map(read_known).transpose()?.unwrap_or_default();
     terminal.write_to(options.output_file.as_deref(), task.output_settings().syntax)?;
     settings.report_refused(terminal);
     let driver = Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::with_spare_thread)?))?;
     let roots = settings.source.roots.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, task.output_directory(), roots)?;
     let from_stdin = paths.reads_stdin()?;
-    let mut found = match from_stdin {
+    let mut discovery = match from_stdin {
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
         false => discovery::find(&paths.paths, &exclusions),
     };
-    if let Some(staged) = &known.staged {
+    if let Some(staged) = &known_findings.staged {
         // Untracked files get no findings, but still supply modules as part of the project.
-        found.files.retain(|file| staged.contains(file));
+        discovery.files.retain(|file| staged.contains(file));
         settings.source = staged.source_options(&settings.source);
     }
-    report_skipped(&found, paths.show_files || options.verbose, terminal);
+    report_skipped(&discovery, paths.show_files || options.verbose, terminal);
     if paths.show_files {
-        return show_files(&found, terminal);
+        return show_files(&discovery, terminal);
     }
     if from_stdin {
         let (name, text) = (paths.stdin_name().to_path_buf(), standard_input()?);
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
-    task.inspect(&found.files)?;
+    task.inspect(&discovery.files)?;
     settings.source.omits_unused_declarations = !T::Analysis::NEEDS_UNUSED_DECLARATIONS;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
-    let rest = LazyCell::new(|| discovery::rest_of_projects(&found.files, &exclusions));
-    let is_repeatable = task.is_repeatable() && known.digest().is_some() && found.unreadable.is_empty();
+    let rest = LazyCell::new(|| discovery::rest_of_projects(&discovery.files, &exclusions));
+    let is_repeatable = task.is_repeatable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
     if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
         let rest = (!paths.isolated).then(|| &*rest);
         let streams = (coloured(options.color), coloured_notes(options.color), io::stdout().is_terminal());
-        if let Some(exit) = cache.repeat(&(&found.files, rest, streams, known.digest()), terminal)? {
+        if let Some(exit) = cache.repeat(&(&discovery.files, rest, streams, known_findings.digest()), terminal)? {
             return Ok(exit);
         }
     }
@@ -263,7 +263,7 @@ pub(super) fn run<T: Task>(
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
     let needs_whole_program = T::Analysis::NEEDS_WHOLE_PROGRAM;
     let sources = RunSources {
-        found: &found,
+        found: &discovery,
         rest: &|| rest.clone(),
         paths,
         exclusions: &exclusions,
@@ -271,10 +271,11 @@ pub(super) fn run<T: Task>(
         needs_whole_program,
         cache: cache.as_ref(),
     };
-    run.over_files(&sources, &known, &driver, !options.quiet)?;
+    run.over_files(&sources, &known_findings, &driver, !options.quiet)?;
     let exit = run.close(options, &settings.exit, always_table)?;
-    let of_baseline = known.close(T::Analysis::NAME, &task.output_settings().output.levels, exit == Exit::Failure)?;
-    if let Some(sentence) = of_baseline.filter(|_| !options.quiet) {
+    let baseline_note =
+        known_findings.close(T::Analysis::NAME, &task.output_settings().output.levels, exit == Exit::Failure)?;
+    if let Some(sentence) = baseline_note.filter(|_| !options.quiet) {
         terminal.note(&sentence);
     }
     if let Some(failure) = cache.and_then(|cache| cache.close(exit, terminal)).filter(|_| !options.quiet) {
@@ -299,14 +300,15 @@ struct RunSources<'s> {
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
     fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources { found, rest, paths, exclusions, options, needs_whole_program, cache } = *self;
-        let removed =
-            |named: &[PathBuf]| revision.map(|old| old.removed_sources(named, exclusions)).unwrap_or_default();
-        let files = [found.files.clone(), removed(&paths.named())].concat();
+        let RunSources { found: discovery, rest, paths, exclusions, options, needs_whole_program, cache } = *self;
+        let removed = |named_paths: &[PathBuf]| {
+            revision.map(|old| old.removed_sources(named_paths, exclusions)).unwrap_or_default()
+        };
+        let files = [discovery.files.clone(), removed(&paths.named())].concat();
         let rest = || {
-            let mut others = rest();
-            others.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
-            others
+            let mut other_paths = rest();
+            other_paths.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
+            other_paths
         };
         let other_files = match (paths.isolated, needs_whole_program) {
             (true, _) => OtherFiles::Never,
@@ -322,10 +324,10 @@ impl RunSources<'_> {
 }
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.
-pub(super) fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
-    let dangling = found.skipped.iter().filter(|(_, reason)| *reason == SkipReason::DanglingLink).count();
+pub(super) fn report_skipped(discovery: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
+    let dangling = discovery.skipped.iter().filter(|(_, reason)| *reason == SkipReason::DanglingLink).count();
     if lists_all {
-        for (path, reason) in &found.skipped {
+        for (path, reason) in &discovery.skipped {
             terminal.note(&format!("note: '{}' is skipped: {reason}", path.display()));
         }
     } else if dangling > 0 {
@@ -338,34 +340,34 @@ pub(super) fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal:
 
 /// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning also
 /// names a build directory if one was skipped.
-pub(super) fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
-    let skipped = found.skipped.iter().find(|(_, reason)| *reason == SkipReason::BuildDirectory);
+pub(super) fn report_no_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) {
+    let skipped = discovery.skipped.iter().find(|(_, reason)| *reason == SkipReason::BuildDirectory);
     let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
     terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
 }
 
 /// Prints the files that would be read, a line each.
-fn show_files(found: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    for path in &found.files {
+fn show_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    for path in &discovery.files {
         // The path is printed unchanged for scripts, unless it contains a line break or control character.
-        let shown = quotation::path(path);
-        let is_plain = shown == path.to_string_lossy();
-        terminal.print(if is_plain { path.as_os_str().as_encoded_bytes() } else { shown.as_bytes() })?;
+        let quoted_path = quotation::path(path);
+        let is_plain = quoted_path == path.to_string_lossy();
+        terminal.print(if is_plain { path.as_os_str().as_encoded_bytes() } else { quoted_path.as_bytes() })?;
         terminal.print(b"\n")?;
     }
-    for (path, reason) in &found.unreadable {
+    for (path, reason) in &discovery.unreadable {
         terminal.note(&format!("error: cannot read '{}': {reason}", path.display()));
     }
-    Ok(if found.unreadable.is_empty() { Exit::Clean } else { Exit::Failure })
+    Ok(if discovery.unreadable.is_empty() { Exit::Clean } else { Exit::Failure })
 }
 
 /// Returns the exit status for these findings. `failed` says whether some requested work could not be done.
 pub(super) fn exit(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
     let counts = |severity| findings.of_severity(severity) > 0;
-    let wrong = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
+    let has_failing_findings = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
     match failed {
         true => Exit::Failure,
-        false if wrong && !settings.exit_zero => Exit::Findings,
+        false if has_failing_findings && !settings.exit_zero => Exit::Findings,
         false => Exit::Clean,
     }
 }
@@ -390,31 +392,31 @@ impl<T: Task> Run<'_, T> {
     fn over_files(
         &mut self,
         sources: &RunSources<'_>,
-        known: &KnownFindings,
+        known_findings: &KnownFindings,
         driver: &Driver,
         show_progress: bool,
     ) -> anyhow::Result<()> {
-        let (task, found) = (self.task, sources.found);
-        for (path, reason) in &found.unreadable {
+        let (task, discovery) = (self.task, sources.found);
+        for (path, reason) in &discovery.unreadable {
             self.print(unreadable(task, path, reason))?;
         }
-        if found.files.is_empty() && found.unreadable.is_empty() {
-            report_no_files(found, self.terminal);
+        if discovery.files.is_empty() && discovery.unreadable.is_empty() {
+            report_no_files(discovery, self.terminal);
         }
         // Each file is visited for its modules, for whole-program facts if they are needed, and to be analysed.
         let visits = 2 + usize::from(sources.needs_whole_program);
-        let mut progress = Progress::new(visits * found.files.len(), show_progress);
-        let files = &found.files;
+        let mut progress = Progress::new(visits * discovery.files.len(), show_progress);
+        let files = &discovery.files;
         let project = sources.project(None, driver, || progress.advance(1));
         if sources.needs_whole_program {
             progress.extend(project.all_paths().count() - project.paths().len());
         }
         let mut advance = || progress.advance(1);
         let session = Session::prepared(Collector::parallel(&project, driver, &mut advance), task.options());
-        let base = known.revision.as_ref().map(|revision| sources.project(Some(revision), driver, || ()));
+        let base = known_findings.revision.as_ref().map(|revision| sources.project(Some(revision), driver, || ()));
         let base_session =
             base.as_ref().map(|base| Session::prepared(Collector::parallel(base, driver, &mut || ()), task.options()));
-        let filter = known.filter(&task.output_settings().output.levels, base_session);
+        let filter = known_findings.filter(&task.output_settings().output.levels, base_session);
         progress.aside(|| task.approve(driver, &project, &session, files))?;
         let act = |_: &PathBuf, view: &FileView<'_>| task.act(&session, view, &filter);
         let ended = driver.each_file(&project, files, PathBuf::as_path, act, |path, outcome| {
@@ -495,6 +497,10 @@ fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Co
 }
 
 /// Builds the summary of an analysed file.
-pub(super) fn file_summary<'v>(view: &'v FileView<'_>, not_understood: &'v [(Span, String)]) -> FileSummary<'v> {
-    FileSummary { form: view.tree().source.form, statement_count: view.statement_count(), not_understood }
+pub(super) fn file_summary<'v>(view: &'v FileView<'_>, unparsed_statements: &'v [(Span, String)]) -> FileSummary<'v> {
+    FileSummary {
+        form: view.tree().source.form,
+        statement_count: view.statement_count(),
+        not_understood: unparsed_statements,
+    }
 }

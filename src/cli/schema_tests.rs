@@ -162,9 +162,9 @@ fn program_and_schema_accept_the_same_settings() {
     };
     assert!(valid(RIGHT));
     let config: Config = toml::from_str(RIGHT).expect("right");
-    let known = schema()["properties"].as_object().expect("an object").len();
+    let key_count = schema()["properties"].as_object().expect("an object").len();
     let table: toml::Table = RIGHT.parse().expect("TOML");
-    assert_eq!(table.len(), known, "every key is tried");
+    assert_eq!(table.len(), key_count, "every key is tried");
     assert_eq!((config.rules.len(), config.files.len()), (2, 1));
     for line in WRONG {
         assert!(!valid(line), "{line}");

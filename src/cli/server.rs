@@ -33,18 +33,18 @@ pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let ended = camfort_server::serve(&connection, driver, &|roots| load(arguments, roots));
     // The writer thread ends when all senders have been dropped.
     drop(connection);
-    let written = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
+    let write_result = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
     ended?;
-    written??;
+    write_result??;
     Ok(Exit::Clean)
 }
 
 /// Loads the settings and files of the given folders.
 fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
-    let here = [PathBuf::from(".")];
-    let named = if roots.is_empty() { &here[..] } else { roots };
+    let working_directory = [PathBuf::from(".")];
+    let named_paths = if roots.is_empty() { &working_directory[..] } else { roots };
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
-    let settings = Settings::load(named, flags, &arguments.source.config)?;
+    let settings = Settings::load(named_paths, flags, &arguments.source.config)?;
     let source = settings.source.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None::<&Path>, source.roots.clone())?;
     // Without a folder, only open documents are analysed.

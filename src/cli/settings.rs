@@ -88,32 +88,32 @@ impl Settings {
     /// # Errors
     ///
     /// When the configuration has a fault, or a symbolic link redirects a path on the command line.
-    pub(super) fn load(named: &[PathBuf], flags: Flags, config: &[String]) -> anyhow::Result<Settings> {
+    pub(super) fn load(named_paths: &[PathBuf], flags: Flags, config: &[String]) -> anyhow::Result<Settings> {
         // These paths decide which files the run may read, so they are checked first.
         let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_FILE);
-        for path in named.iter().chain(&flags.include).chain(database) {
+        for path in named_paths.iter().chain(&flags.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
-        Settings::new(named, flags, config::find(named, config)?.as_ref())
+        Settings::new(named_paths, flags, config::find(named_paths, config)?.as_ref())
     }
 
     /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
     /// the configuration file.
-    fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
-        let nothing = Config::default();
-        let config = file.map_or(&nothing, |file| &file.config);
+    fn new(named_paths: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
+        let default_config = Config::default();
+        let config = file.map_or(&default_config, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
         let mut merge = SettingsMerge { file, lines: Vec::new(), refused: Vec::new() };
 
         let form = merge.choice("form", flags.form, &config.form, FormArgument::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.fixed_line_length, config);
-        let (build, roots) = merge.build(named, &flags, config, &directory)?;
+        let (build, roots) = merge.build(named_paths, &flags, config, &directory)?;
         let include_directories = merge.include_directories(flags.include, config, &directory);
         let defines = merge.list("defines", flags.define, config.defines.clone(), |text| string(text));
         let max_configurations = merge.max_configurations(flags.primary_only, config);
         let exclude_below = (directory.clone(), merge.excluded(&flags.exclude, config)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &exclude_below, None, roots.clone())?);
-        let headers = HeaderSearch::new(&searched_directories(named, &roots, flags.isolated), exclusions);
+        let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let require = merge.choice("require", flags.require, &config.require, Require::Nothing);
         let procedure = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());

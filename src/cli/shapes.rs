@@ -78,8 +78,8 @@ impl Task for ShapesTask {
         let ShapesOutcome { mut findings, counts, mut procedures } = session.analyse(view);
         filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
         let findings = flood::merge_repeats(findings);
-        let not_understood = view.not_understood();
-        let file = file_summary(view, &not_understood);
+        let unparsed_statements = view.not_understood();
+        let file = file_summary(view, &unparsed_statements);
         procedures.iter_mut().for_each(|procedure| procedure.shown = self.shown);
         let listing = self.shown.is_any().then_some((file, procedures));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
@@ -107,13 +107,13 @@ impl Task for ShapesTask {
 /// Runs the command.
 pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
-    let shown = Shown { assumptions: *assumptions, undecided: *undecided };
+    let listing_options = Shown { assumptions: *assumptions, undecided: *undecided };
     let flags = Flags { baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
     let settings = run::settings(flags, paths, source)?;
     let options = ShapeOptions { possible: *possible, ..settings.shape_options() };
-    let contents = if shown.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
+    let contents = if listing_options.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
     output_settings.output.gaps.summarised.extend(run::unselected(rules::SYNTAX, output_options));
-    let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, shown };
+    let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, shown: listing_options };
     run::run(&task, settings, paths, output_options, false, terminal)
 }

@@ -43,9 +43,9 @@ impl<A: Analysis> BaseSession<'_, A> {
         };
         let mut old: Vec<_> =
             old_findings.iter().map(|old| VersionedFinding::new(old, old_view.all_texts(), moved_line(old))).collect();
-        let own_line = |finding: &Finding| Some(finding.location.start.line as usize);
+        let current_line = |finding: &Finding| Some(finding.location.start.line as usize);
         let mut new: Vec<_> =
-            findings.iter().map(|new| VersionedFinding::new(new, view.all_texts(), own_line(new))).collect();
+            findings.iter().map(|new| VersionedFinding::new(new, view.all_texts(), current_line(new))).collect();
         // The fingerprint decides how many findings are new. Where several have the same rule and line text, the
         // position and the message decide which.
         pair(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message));

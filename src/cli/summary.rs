@@ -47,14 +47,14 @@ impl<C: Additive> Summary<C> {
         self.counts.add(&other.counts);
     }
 
-    /// Returns the summary that follows the coverage line: the number of statements, the text `of_analysis`, and the
+    /// Returns the summary that follows the coverage line: the number of statements, the text `analysis_summary`, and the
     /// numbers of findings.
-    pub(super) fn sentence(&self, of_analysis: &str) -> String {
+    pub(super) fn sentence(&self, analysis_summary: &str) -> String {
         let text = counted(self.statements, "statement");
-        match (of_analysis, self.findings.sentence().as_str()) {
+        match (analysis_summary, self.findings.sentence().as_str()) {
             ("", "") => format!("{text}: no findings"),
-            ("", only) | (only, "") => format!("{text}: {only}"),
-            (_, findings) => format!("{text}: {of_analysis}; {findings}"),
+            ("", text_part) | (text_part, "") => format!("{text}: {text_part}"),
+            (_, findings) => format!("{text}: {analysis_summary}; {findings}"),
         }
     }
 }

@@ -201,9 +201,9 @@ pub(super) struct Progress {
 
 impl Progress {
     /// Creates a bar for `total` file visits.
-    pub(super) fn new(total: usize, wanted: bool) -> Self {
-        let wanted = wanted && io::stderr().is_terminal();
-        Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, wanted }
+    pub(super) fn new(total: usize, is_enabled: bool) -> Self {
+        let is_enabled = is_enabled && io::stderr().is_terminal();
+        Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, wanted: is_enabled }
     }
 
     /// Adds visits of files to the total.

@@ -85,20 +85,20 @@ impl Baseline {
 
     /// Returns the baseline entry for each finding of one file, in the order of the findings.
     pub fn describe(&self, texts: &SourceTexts, findings: &[Finding]) -> Vec<KnownFinding> {
-        let here = |finding: &Finding| paths::resolved(&finding.location.path);
+        let absolute_path = |finding: &Finding| paths::resolved(&finding.location.path);
         let mut fingerprints = Fingerprints::new(&self.directory, Some(texts));
         let describe = |finding: &Finding| KnownFinding {
-            path: printable(&paths::relative_text(&self.directory, &here(finding))).into_owned(),
+            path: printable(&paths::relative_text(&self.directory, &absolute_path(finding))).into_owned(),
             code: finding.rule.code.to_owned(),
-            fingerprint: fingerprints.next_as(finding, &here(finding)),
+            fingerprint: fingerprints.next_as(finding, &absolute_path(finding)),
         };
         findings.iter().map(describe).collect()
     }
 
     /// Removes the known findings from the findings of one file.
     pub fn remove_known(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        let mut described = self.describe(texts, findings).into_iter();
-        findings.retain(|_| described.next().is_some_and(|finding| !self.findings.contains(&finding)));
+        let mut entries = self.describe(texts, findings).into_iter();
+        findings.retain(|_| entries.next().is_some_and(|finding| !self.findings.contains(&finding)));
     }
 
     /// Returns a baseline for the same directory with different findings.
@@ -122,8 +122,8 @@ fn known_finding(line: &str) -> Option<KnownFinding> {
     let mut parts = line.splitn(3, ' ');
     let (code, fingerprint, path) = (parts.next()?, parts.next()?, parts.next()?);
     let is_fingerprint = fingerprint.len() == 32 && fingerprint.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let known = || KnownFinding { path: path.into(), code: code.into(), fingerprint: fingerprint.into() };
-    (is_fingerprint && !code.is_empty() && !path.is_empty()).then(known)
+    let entry = || KnownFinding { path: path.into(), code: code.into(), fingerprint: fingerprint.into() };
+    (is_fingerprint && !code.is_empty() && !path.is_empty()).then(entry)
 }
 
 #[cfg(test)]
@@ -134,8 +134,8 @@ mod tests {
 
     fn findings(path: &str, lines: &[u32]) -> Vec<Finding> {
         let location = |&line: &u32| {
-            let at = LineColumn { line, column: 1 };
-            Location { path: path.into(), start: at, end: at }
+            let position = LineColumn { line, column: 1 };
+            Location { path: path.into(), start: position, end: position }
         };
         lines.iter().map(|line| Finding::new(&rules::UNBALANCED_CONSTRUCT, location(line), "Wrong")).collect()
     }
@@ -144,23 +144,23 @@ mod tests {
     fn written_data_reads_back() {
         let baseline = Baseline::new(Path::new("/top"));
         let texts = SourceTexts::new("/top/src/a b.f90", b"x\ny\nx\n".to_vec());
-        let known = baseline.describe(&texts, &findings("/top/src/a b.f90", &[1, 2, 3]));
-        assert!(known.iter().all(|one| one.path == "src/a b.f90" && one.code == "F006"));
-        let written = baseline.with_findings(known.iter().cloned().collect());
-        assert_eq!(written.findings().len(), 3);
-        let read = Baseline::parse(&written.text(), Path::new("/top")).expect("a baseline");
-        assert_eq!(read, written);
-        assert!(known.iter().all(|one| read.findings().contains(one)));
+        let entries = baseline.describe(&texts, &findings("/top/src/a b.f90", &[1, 2, 3]));
+        assert!(entries.iter().all(|entry| entry.path == "src/a b.f90" && entry.code == "F006"));
+        let original = baseline.with_findings(entries.iter().cloned().collect());
+        assert_eq!(original.findings().len(), 3);
+        let read = Baseline::parse(&original.text(), Path::new("/top")).expect("a baseline");
+        assert_eq!(read, original);
+        assert!(entries.iter().all(|entry| read.findings().contains(entry)));
     }
 
     #[test]
     fn the_directory_in_which_the_program_runs_does_not_matter() {
-        let here = std::env::current_dir().expect("there is one");
+        let working_directory = std::env::current_dir().expect("there is one");
         let describe = |path: &str| {
-            let baseline = Baseline::new(&here.join("top"));
+            let baseline = Baseline::new(&working_directory.join("top"));
             baseline.describe(&SourceTexts::new(path, b"x\n".to_vec()), &findings(path, &[1]))
         };
-        let absolute = here.join("top/src/a.f90");
+        let absolute = working_directory.join("top/src/a.f90");
         assert_eq!(describe("top/src/a.f90"), describe(absolute.to_str().expect("text")));
         assert_eq!(describe("./top/../top/src/a.f90"), describe("top/src/a.f90"));
     }

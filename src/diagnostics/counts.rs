@@ -60,16 +60,16 @@ impl FindingCounts {
 }
 
 /// Formats rows of count, name and explanation as a table, highest count first. The heading consists of the total, the
-/// noun `thing` and the phrase `said_of_it`, as in `5 arrays without a specification:`. Returns an empty string if the
+/// noun `noun` and the phrase `qualifier`, as in `5 arrays without a specification:`. Returns an empty string if the
 /// total is 0.
-pub fn table(thing: &str, said_of_it: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
+pub fn table(noun: &str, qualifier: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
     let total = rows.iter().map(|(count, ..)| count).sum();
     if total == 0 {
         return String::new();
     }
     rows.sort_by_key(|&(count, ..)| std::cmp::Reverse(count));
     let width = rows.iter().map(|(_, name, _)| name.len()).max().unwrap_or(0);
-    let mut text = format!("{}{said_of_it}:\n", counted(total, thing));
+    let mut text = format!("{}{qualifier}:\n", counted(total, noun));
     for (count, name, explanation) in rows {
         let _ = writeln!(text, "{count:>8}  {name:<width$}  {explanation}");
     }
@@ -83,16 +83,16 @@ pub fn capitalised(text: &str) -> String {
 }
 
 /// Formats a count with its noun: `1 file`, `2 files`.
-pub fn counted(count: usize, thing: &str) -> String {
-    format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
+pub fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Formats a number with thousands separators: 1,234,567.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
+    for (position, digit) in digits.chars().enumerate() {
+        if position > 0 && (digits.len() - position).is_multiple_of(3) {
             text.push(',');
         }
         text.push(digit);

@@ -16,6 +16,6 @@ pub fn assert_made_from(name: &str, text: &str) {
     if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(&path, text).expect("docs is writable");
     }
-    let written = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(written == text, "docs/{name} is out of date; run this test with UPDATE_DOCS=1 to regenerate it");
+    let contents = std::fs::read_to_string(&path).unwrap_or_default();
+    assert!(contents == text, "docs/{name} is out of date; run this test with UPDATE_DOCS=1 to regenerate it");
 }

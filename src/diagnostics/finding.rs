@@ -200,7 +200,7 @@ impl Finding {
     /// Returns the suggested change of the code if there is exactly one.
     pub fn replacement(&self) -> Option<&Suggestion> {
         match &self.suggestions[..] {
-            [only] => Some(only),
+            [suggestion] => Some(suggestion),
             _ => None,
         }
     }
@@ -250,20 +250,21 @@ impl Finding {
         if self.subjects.is_empty() {
             return (self.text(), None);
         }
-        let starts: Vec<LineColumn> = [self.suspect()].into_iter().chain(&self.repeats).map(|it| it.start).collect();
+        let starts: Vec<LineColumn> =
+            [self.suspect()].into_iter().chain(&self.repeats).map(|location| location.start).collect();
         (self.message.clone(), Some((self.severity, starts)))
     }
 
     /// Returns the whole finding as one line of text, for formats that show neither the source nor separate fields.
     /// Suggestions are already described by the remarks.
     pub fn text(&self) -> String {
-        let place = |location: &Location| match location.path == self.location.path {
+        let format_location = |location: &Location| match location.path == self.location.path {
             true => format!("{}:{}", location.start.line, location.start.column),
             false => format!("{}:{}:{}", location.path.display(), location.start.line, location.start.column),
         };
         let mut sentences = vec![self.message.clone()];
         let primary = self.marks.iter().filter(|mark| mark.is_primary);
-        sentences.extend(primary.map(|mark| format!("{} {}", place(&mark.location), mark.label)));
+        sentences.extend(primary.map(|mark| format!("{} {}", format_location(&mark.location), mark.label)));
         sentences.extend(self.remarks().map(str::to_owned));
         sentences.extend(self.inferred().map(|text| format!("Inferred: {text}")));
         sentences.extend(self.help.iter().map(|text| format!("Help: {text}")));

@@ -44,9 +44,9 @@ impl<'a> Fingerprints<'a> {
 
 /// Returns the part of a fingerprint that equal findings share: the rule, the given path and the text of the line.
 pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> Vec<u8> {
-    let at = &finding.location;
-    let text = texts.and_then(|texts| texts.of_path(&at.path));
-    let line = text.map_or(&b""[..], |text| text.line(at.start.line).trim_ascii());
+    let location = &finding.location;
+    let text = texts.and_then(|texts| texts.of_path(&location.path));
+    let line = text.map_or(&b""[..], |text| text.line(location.start.line).trim_ascii());
     // NUL is an unambiguous separator, because codes and paths cannot contain it.
     [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0)
 }
@@ -68,12 +68,12 @@ mod tests {
         let texts = SourceTexts::new("./src/a.f90", text.into());
         let root = Path::new("/nowhere");
         let mut fingerprints = Fingerprints::new(root, Some(&texts));
-        let of_line = |&line: &u32| {
-            let at = LineColumn { line, column: 1 };
-            let location = Location { path: "./src/a.f90".into(), start: at, end: at };
+        let fingerprint_at = |&line: &u32| {
+            let position = LineColumn { line, column: 1 };
+            let location = Location { path: "./src/a.f90".into(), start: position, end: position };
             fingerprints.of_next(&Finding::new(&rules::UNBALANCED_CONSTRUCT, location, "Wrong"))
         };
-        lines.iter().map(of_line).collect()
+        lines.iter().map(fingerprint_at).collect()
     }
 
     #[test]
@@ -91,10 +91,10 @@ mod tests {
 
     #[test]
     fn findings_on_equal_lines_have_fingerprints_of_their_own() {
-        let mut all = fingerprints("b = a\nb = a\nc = d\nc = d\n", &[1, 1, 2, 3, 4]);
-        assert!(all.iter().all(|one| one.len() == 32));
-        all.sort();
-        all.dedup();
-        assert_eq!(all.len(), 5);
+        let mut hashes = fingerprints("b = a\nb = a\nc = d\nc = d\n", &[1, 1, 2, 3, 4]);
+        assert!(hashes.iter().all(|fingerprint| fingerprint.len() == 32));
+        hashes.sort();
+        hashes.dedup();
+        assert_eq!(hashes.len(), 5);
     }
 }

@@ -94,22 +94,22 @@ impl Levels {
 
     /// Turns on a rule that is off or provisional. It gets its own level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
-        let own = if rule.level == Level::Off { Level::Warning } else { rule.level };
-        let of_files = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));
+        let enabled_level = if rule.level == Level::Off { Level::Warning } else { rule.level };
+        let file_levels = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));
         if rule.level == Level::Off || rule.is_provisional {
-            self.everywhere.entry(rule).or_insert(own);
+            self.everywhere.entry(rule).or_insert(enabled_level);
         }
-        of_files
+        file_levels
             .chain(self.everywhere.get_mut(rule))
             .filter(|level| **level == Level::Off)
-            .for_each(|level| *level = own);
+            .for_each(|level| *level = enabled_level);
     }
 
     /// Returns the level of a rule in a file. A rule that a command-line option requests is never off.
     pub fn level(&self, rule: &'static Rule, path: &Path) -> Level {
-        let is_asked = rule.level == Level::Off && !rule.options.is_empty();
-        let own = if is_asked { Level::Error } else { rule.default_level() };
-        self.configured(rule, path).unwrap_or(own)
+        let is_requested = rule.level == Level::Off && !rule.options.is_empty();
+        let default_level = if is_requested { Level::Error } else { rule.default_level() };
+        self.configured(rule, path).unwrap_or(default_level)
     }
 
     /// Whether at least one of the rules is not turned off in a file.
@@ -157,16 +157,17 @@ mod tests {
 
     #[test]
     fn findings_are_taken_out_or_get_another_severity() {
-        let at = LineColumn { line: 1, column: 1 };
-        let location = Location { path: "a.f90".into(), start: at, end: at };
-        let all = [&rules::UNREADABLE_FILE, &rules::MODULE_NOT_FOUND, &rules::UNBALANCED_CONSTRUCT];
+        let position = LineColumn { line: 1, column: 1 };
+        let location = Location { path: "a.f90".into(), start: position, end: position };
+        let tested_rules = [&rules::UNREADABLE_FILE, &rules::MODULE_NOT_FOUND, &rules::UNBALANCED_CONSTRUCT];
         let mut findings: Vec<Finding> =
-            all.iter().map(|rule| Finding::new(rule, location.clone(), "Something")).collect();
+            tested_rules.iter().map(|rule| Finding::new(rule, location.clone(), "Something")).collect();
         let mut levels = Levels::default();
         levels.set(&rules::UNREADABLE_FILE, Level::Note);
         levels.set(&rules::MODULE_NOT_FOUND, Level::Off);
         levels.apply(&mut findings);
-        let left: Vec<(&str, Severity)> = findings.iter().map(|one| (one.rule.code, one.severity)).collect();
+        let left: Vec<(&str, Severity)> =
+            findings.iter().map(|finding| (finding.rule.code, finding.severity)).collect();
         assert_eq!(left, [("F002", Severity::Note), ("F006", Severity::Warning)]);
     }
 

@@ -20,8 +20,8 @@ pub fn below(root: &Path, path: &Path) -> PathBuf {
 /// symbolic links. A path on another drive is returned unchanged.
 pub fn relative(directory: &Path, path: &Path) -> PathBuf {
     let from_ancestor = |(levels, ancestor)| {
-        let up: PathBuf = std::iter::repeat_n(Component::ParentDir, levels).collect();
-        Some(up.join(path.strip_prefix::<&Path>(ancestor).ok()?))
+        let parents: PathBuf = std::iter::repeat_n(Component::ParentDir, levels).collect();
+        Some(parents.join(path.strip_prefix::<&Path>(ancestor).ok()?))
     };
     directory.ancestors().enumerate().find_map(from_ancestor).unwrap_or_else(|| path.to_path_buf())
 }
@@ -65,8 +65,8 @@ pub fn real(path: &Path) -> PathBuf {
         return real;
     }
     let resolved = resolved(path);
-    for there in resolved.ancestors().skip(1) {
-        if let (Ok(real), Ok(below)) = (there.canonicalize(), resolved.strip_prefix(there)) {
+    for ancestor in resolved.ancestors().skip(1) {
+        if let (Ok(real), Ok(below)) = (ancestor.canonicalize(), resolved.strip_prefix(ancestor)) {
             return real.join(below);
         }
     }

@@ -54,31 +54,34 @@ pub struct StencilGrid {
 impl StencilGrid {
     /// Draws the stencil. The page must style the classes `read`, `perhaps`, `unread`, `marked` and `origin`.
     pub fn picture(&self) -> Picture {
-        let across = self.range(0, FARTHEST);
+        let column_offsets = self.range(0, FARTHEST);
         let upward = self.range(1, FARTHEST);
         let grids = self.range(2, FARTHEST_GRID);
-        let columns = across.end() - across.start() + 1;
+        let columns = column_offsets.end() - column_offsets.start() + 1;
         let rows = upward.end() - upward.start() + 1;
         let count = grids.end() - grids.start() + 1;
         let (is_flat, is_deep) = (self.axes.len() > 1, self.axes.len() > 2);
         let left = if is_flat { LETTER * (self.axes[1].len() as i64 + 1) } else { 2 };
         let top = if is_deep { LABEL } else { 2 };
         let width = left + count * columns * CELL + (count - 1) * GAP + 2;
-        let far = self.far([&across, &upward, &grids]);
-        let height = top + rows * CELL + LABEL + if far > 0 { LABEL } else { 0 } + 2;
+        let distant_count = self.far([&column_offsets, &upward, &grids]);
+        let height = top + rows * CELL + LABEL + if distant_count > 0 { LABEL } else { 0 } + 2;
         let mut svg = String::new();
-        for (number, deep) in grids.clone().enumerate() {
+        for (number, grid_offset) in grids.clone().enumerate() {
             let x = left + number as i64 * (columns * CELL + GAP);
             if is_deep {
                 let middle = x + columns * CELL / 2;
-                let _ =
-                    write!(svg, "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{}</text>", self.label(2, deep));
+                let _ = write!(
+                    svg,
+                    "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{}</text>",
+                    self.label(2, grid_offset)
+                );
             }
-            for (row, up) in upward.clone().rev().enumerate() {
-                for (column, over) in across.clone().enumerate() {
-                    let at = [over, up, deep];
-                    let place = (x + column as i64 * CELL, top + row as i64 * CELL);
-                    self.element(&mut svg, place, &at[..self.axes.len()]);
+            for (row, row_offset) in upward.clone().rev().enumerate() {
+                for (column, column_offset) in column_offsets.clone().enumerate() {
+                    let offsets = [column_offset, row_offset, grid_offset];
+                    let corner = (x + column as i64 * CELL, top + row as i64 * CELL);
+                    self.element(&mut svg, corner, &offsets[..self.axes.len()]);
                 }
             }
             let (middle, below) = (x + columns * CELL / 2, top + rows * CELL + 11);
@@ -88,9 +91,9 @@ impl StencilGrid {
             let middle = top + rows * CELL / 2 + 5;
             let _ = write!(svg, "<text x=\"0\" y=\"{middle}\">{}↑</text>", self.axes[1]);
         }
-        if far > 0 {
+        if distant_count > 0 {
             let below = height - 4;
-            let _ = write!(svg, "<text x=\"{left}\" y=\"{below}\">+{far} far off</text>");
+            let _ = write!(svg, "<text x=\"{left}\" y=\"{below}\">+{distant_count} far off</text>");
         }
         Picture { width, height, drawing: svg }
     }
@@ -104,9 +107,9 @@ impl StencilGrid {
         self.points.iter().filter(is_far).count()
     }
 
-    fn element(&self, svg: &mut String, (x, y): (i64, i64), at: &[i64]) {
-        let class = match self.is_read(at) {
-            _ if self.marked.as_deref() == Some(at) => "marked",
+    fn element(&self, svg: &mut String, (x, y): (i64, i64), offsets: &[i64]) {
+        let class = match self.is_read(offsets) {
+            _ if self.marked.as_deref() == Some(offsets) => "marked",
             PictureCell::Read => "read",
             PictureCell::Perhaps => "perhaps",
             PictureCell::Unread => "unread",
@@ -118,16 +121,19 @@ impl StencilGrid {
             x + 1,
             y + 1
         );
-        if at.iter().all(|&offset| offset == 0) {
+        if offsets.iter().all(|&offset| offset == 0) {
             let (middle, centre) = (x + CELL / 2, y + CELL / 2);
             let _ = write!(svg, "<circle class=\"origin\" cx=\"{middle}\" cy=\"{centre}\" r=\"4\"/>");
         }
     }
 
-    fn is_read(&self, at: &[i64]) -> PictureCell {
+    fn is_read(&self, cell_offsets: &[i64]) -> PictureCell {
         let read = |point: &Vec<Option<i64>>| {
-            let is_there = point.iter().zip(at).all(|(offset, &at)| offset.is_none_or(|offset| offset == at));
-            match (is_there, point.iter().any(Option::is_none)) {
+            let is_match = point
+                .iter()
+                .zip(cell_offsets)
+                .all(|(offset, &cell_offset)| offset.is_none_or(|offset| offset == cell_offset));
+            match (is_match, point.iter().any(Option::is_none)) {
                 (false, _) => PictureCell::Unread,
                 (true, true) => PictureCell::Perhaps,
                 (true, false) => PictureCell::Read,
@@ -149,11 +155,11 @@ impl StencilGrid {
     }
 
     /// Returns the label of one grid of a three-dimensional stencil, such as `k−1`.
-    fn label(&self, shown: usize, offset: i64) -> String {
+    fn label(&self, axis: usize, offset: i64) -> String {
         match offset {
-            0 => self.axes[shown].clone(),
-            1.. => format!("{}+{offset}", self.axes[shown]),
-            _ => format!("{}−{}", self.axes[shown], offset.unsigned_abs()),
+            0 => self.axes[axis].clone(),
+            1.. => format!("{}+{offset}", self.axes[axis]),
+            _ => format!("{}−{}", self.axes[axis], offset.unsigned_abs()),
         }
     }
 }

@@ -84,8 +84,8 @@ mod tests {
 
     #[test]
     fn a_finding_gets_the_lowest_severity_and_the_sentences_of_its_reasons() {
-        let at = LineColumn { line: 1, column: 1 };
-        let location = Location { path: "a.f90".into(), start: at, end: at };
+        let position = LineColumn { line: 1, column: 1 };
+        let location = Location { path: "a.f90".into(), start: position, end: position };
         let mut finding = Finding::new(&rules::UNREADABLE_FILE, location, "Something");
         finding.lower(Doubt::NeverUsed { name: "x".to_owned() });
         finding.lower(Doubt::InCallee);

@@ -106,7 +106,7 @@ impl Example {
     pub fn text(self) -> String {
         match self {
             Example::File(text) | Example::CommandLine(text) | Example::Sketch(text) => text.to_owned(),
-            Example::Versions { before, now } => format!("! before\n{before}\n! now\n{now}"),
+            Example::Versions { before, now: after } => format!("! before\n{before}\n! now\n{after}"),
         }
     }
 }

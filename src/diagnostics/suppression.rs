@@ -64,8 +64,8 @@ impl Allowances {
             return read;
         }
         let comments: Vec<&Comment> = source.comments.iter().filter(|comment| comment.own_line).collect();
-        let place = |comment: &Comment| (comment.statements_before, texts.text_at(comment.span.start).base);
-        for block in comments.chunk_by(|one, next| place(one) == place(next)) {
+        let block_key = |comment: &Comment| (comment.statements_before, texts.text_at(comment.span.start).base);
+        for block in comments.chunk_by(|previous, next| block_key(previous) == block_key(next)) {
             let (Some(first), Some(last)) = (block.first(), block.last()) else { continue };
             // Most comments are not `allow` comments, so avoid the cost of finding their lines.
             if block.iter().all(|comment| entries(texts.bytes(comment.span)).is_none()) {
@@ -79,9 +79,12 @@ impl Allowances {
                 read.read_comment(texts, comment.span, registry, (&lines, &statement));
             }
         }
-        for comment in source.comments.iter().filter(|it| !it.own_line && entries(texts.bytes(it.span)).is_some()) {
+        for comment in
+            source.comments.iter().filter(|comment| !comment.own_line && entries(texts.bytes(comment.span)).is_some())
+        {
             let line = LineRange::between(texts, comment.span, comment.span);
-            let latest = comment.statements_before.checked_sub(1).and_then(|at| source.statements.get(at as usize));
+            let latest =
+                comment.statements_before.checked_sub(1).and_then(|index| source.statements.get(index as usize));
             let statement = latest
                 .map(|latest| LineRange::between(texts, latest.span, latest.span))
                 .filter(|lines| lines.hold(&Location::from_span(texts, comment.span)));
@@ -147,9 +150,10 @@ impl Allowances {
     /// Returns whether a comment suppresses a finding, and marks that comment as used. The comment may cover the
     /// finding's own location, or `anchor`, the statement that the finding is about.
     pub fn silence(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {
-        let is_covered = |lines: &LineRange| lines.hold(&finding.location) || anchor.is_some_and(|at| lines.hold(at));
-        let mut allowances = self.allowances.iter_mut().filter(|(_, one)| one.rule == finding.rule);
-        match allowances.find(|((_, statement), one)| is_covered(statement) || is_covered(&one.block)) {
+        let is_covered =
+            |lines: &LineRange| lines.hold(&finding.location) || anchor.is_some_and(|location| lines.hold(location));
+        let mut allowances = self.allowances.iter_mut().filter(|(_, allowance)| allowance.rule == finding.rule);
+        match allowances.find(|((_, statement), allowance)| is_covered(statement) || is_covered(&allowance.block)) {
             Some((_, allowance)) if finding.rule.is_silenceable => {
                 allowance.is_used = true;
                 true
@@ -161,7 +165,7 @@ impl Allowances {
     /// Returns a finding of rule F007 for each `allow` comment that suppressed nothing, if this run checks the allowed
     /// rule.
     pub fn unused(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
-        let unused = self.allowances.iter().filter(move |(_, one)| !one.is_used && was_run(one.rule));
+        let unused = self.allowances.iter().filter(move |(_, allowance)| !allowance.is_used && was_run(allowance.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {
             Finding::new(
                 &UNUSED_ALLOW,
@@ -191,13 +195,14 @@ fn entries(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'static str>> {
     let base = start + KEY.len();
     let list = rest.trim_start();
     let is_allow = list.get(..5).is_some_and(|word| word.eq_ignore_ascii_case("allow"));
-    let inside =
-        is_allow.then(|| list[5..].trim_start().strip_prefix('(')?.split_once(')').map(|(inside, _)| inside)).flatten();
-    let Some(inside) = inside else { return Some(Err(expected)) };
+    let rule_list = is_allow
+        .then(|| list[5..].trim_start().strip_prefix('(')?.split_once(')').map(|(contents, _)| contents))
+        .flatten();
+    let Some(rule_list) = rule_list else { return Some(Err(expected)) };
     // Both are parts of `rest`, so their distance is an offset in it.
-    let mut offset = base + (inside.as_ptr() as usize - rest.as_ptr() as usize);
+    let mut offset = base + (rule_list.as_ptr() as usize - rest.as_ptr() as usize);
     let mut names = Vec::new();
-    for part in inside.split(',') {
+    for part in rule_list.split(',') {
         let name = part.trim();
         if name.is_empty() {
             return Some(Err(expected));

@@ -89,30 +89,30 @@ pub enum Concern {
     Compared,
 }
 
-/// Decides how much analysis each unchanged file needs. `of_changed` contains the words of both versions of all changed
+/// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all changed
 /// files.
-pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
+pub fn concerns(changed_words: &Words, unchanged: &[Words]) -> Vec<Concern> {
     let mut concerns = vec![Concern::None; unchanged.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
-    let mut defined = of_changed.defined.clone();
+    let mut defined = changed_words.defined.clone();
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
         for (concern, words) in concerns.iter_mut().zip(unchanged) {
             if *concern < Concern::Mentions && !words.all.is_disjoint(&defined) {
                 *concern = Concern::Mentions;
-                let known = defined.len();
+                let previous_count = defined.len();
                 defined.extend(&words.modules);
-                has_grown |= defined.len() > known;
+                has_grown |= defined.len() > previous_count;
             }
         }
     }
     for (concern, words) in concerns.iter_mut().zip(unchanged) {
-        if !words.defined.is_disjoint(&of_changed.all) {
+        if !words.defined.is_disjoint(&changed_words.all) {
             *concern = Concern::Mentions;
         }
     }
-    let mut mentioned = of_changed.all.clone();
+    let mut mentioned = changed_words.all.clone();
     let compared = concerns.iter().zip(unchanged).filter(|(concern, _)| **concern == Concern::Mentions);
     compared.for_each(|(_, words)| mentioned.extend(&words.all));
     let mut has_grown = true;
@@ -131,21 +131,21 @@ pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
 
 /// Reduces the units of an unchanged file to the array uses that another file's change can affect, with their enclosing
 /// loops. A use is retained if its array is non-local and is named in a changed file, or if it is an argument of a
-/// procedure that a changed file defines. `of_changed` contains the words of both versions of all changed files.
-pub fn keep_concerned(units: &mut [UnitSnapshot], of_changed: &Words) {
-    let own: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
-    let is_concerned = |used: &ArrayUse| match &used.role {
-        UseKind::Argument(procedure, _) if of_changed.define(procedure) => true,
+/// procedure that a changed file defines. `changed_words` contains the words of both versions of all changed files.
+pub fn keep_concerned(units: &mut [UnitSnapshot], changed_words: &Words) {
+    let unit_names: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
+    let is_concerned = |array_use: &ArrayUse| match &array_use.role {
+        UseKind::Argument(procedure, _) if changed_words.define(procedure) => true,
         _ => {
-            let is_own = used.array.contains("::") && own.contains(top_name(&used.array));
-            !is_own && of_changed.hold(own_name(&used.array))
+            let is_local = array_use.array.contains("::") && unit_names.contains(top_name(&array_use.array));
+            !is_local && changed_words.hold(own_name(&array_use.array))
         }
     };
     for unit in units {
-        let is_kept = |one: &StatementSnapshot| one.uses.iter().any(is_concerned);
+        let is_retained = |statement: &StatementSnapshot| statement.uses.iter().any(is_concerned);
         let statements = Arc::make_mut(&mut unit.statements);
-        match statements.iter().any(is_kept) {
-            true => statements.retain(|one| !one.loops.is_empty() || is_kept(one)),
+        match statements.iter().any(is_retained) {
+            true => statements.retain(|statement| !statement.loops.is_empty() || is_retained(statement)),
             false => statements.clear(),
         }
         statements.shrink_to_fit();

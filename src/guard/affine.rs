@@ -32,12 +32,12 @@ pub(super) fn sum_with(expression: &Expression, names: &NameTable, value: Evalua
 
 /// Returns the text of an expression without blanks.
 pub(super) fn text_of(expression: &Expression, names: &NameTable) -> String {
-    expression_text(expression, names, Style::Fortran).chars().filter(|c| !c.is_whitespace()).collect()
+    expression_text(expression, names, Style::Fortran).chars().filter(|character| !character.is_whitespace()).collect()
 }
 
 /// Adds a constant to a sum, saturating on overflow.
-pub(super) fn shifted(sum: &TextualSum, by: i64) -> TextualSum {
-    sum.clone().with_constant(sum.constant_term().saturating_add(by))
+pub(super) fn shifted(sum: &TextualSum, offset: i64) -> TextualSum {
+    sum.clone().with_constant(sum.constant_term().saturating_add(offset))
 }
 
 /// Returns whether a sum is the given variable plus an optional constant.
@@ -58,16 +58,16 @@ pub(super) fn renamed(text: &str, names: &FxHashMap<String, String>) -> String {
 
 /// Returns the names and numbers in an expression's text. A name includes its components: `grid%nx`.
 pub(super) fn names_in(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '_' | '$' | '%')))
+    text.split(|character: char| !(character.is_ascii_alphanumeric() || matches!(character, '_' | '$' | '%')))
 }
 
 /// Replaces each name in an expression's text for which there is a `replacement`.
 pub(super) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<String>) -> String {
-    let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '$';
+    let is_part = |character: char| character.is_ascii_alphanumeric() || character == '_' || character == '$';
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
     while !rest.is_empty() {
-        let word = rest.find(|c| !is_part(c)).unwrap_or(rest.len());
+        let word = rest.find(|character| !is_part(character)).unwrap_or(rest.len());
         let length = if word == 0 { rest.chars().next().map_or(1, char::len_utf8) } else { word };
         let (head, tail) = rest.split_at(length);
         // A component name is unrelated to a variable with the same name.
@@ -87,10 +87,10 @@ impl Display for SumText<'_> {
         if let Some(constant) = sum.as_constant() {
             return write!(f, "{constant}");
         }
-        for (at, (atom, coefficient)) in sum.terms().enumerate() {
+        for (position, (atom, coefficient)) in sum.terms().enumerate() {
             f.write_str(if coefficient < 0 {
                 "-"
-            } else if at > 0 {
+            } else if position > 0 {
                 "+"
             } else {
                 ""
@@ -240,8 +240,8 @@ mod tests {
             ("i + 1 == 2", "i+1==2"),
             ("9223372036854775807 + 1 + i", "9223372036854775807+1+i"),
         ];
-        for (written, expected) in cases {
-            assert_eq!(sum(written).1, expected, "{written}");
+        for (source, expected) in cases {
+            assert_eq!(sum(source).1, expected, "{source}");
         }
     }
 

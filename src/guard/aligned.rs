@@ -79,12 +79,12 @@ impl Renamings {
 
     /// Returns the current name of an array, given its name in the old version.
     pub(super) fn current(&self, array: &str) -> String {
-        if let Some(now) = self.arrays.get(array) {
-            return now.clone();
+        if let Some(new_name) = self.arrays.get(array) {
+            return new_name.clone();
         }
         match array.rsplit_once("::") {
             Some((unit, name)) => match self.units.get(unit) {
-                Some(now) => format!("{now}::{name}"),
+                Some(new_unit) => format!("{new_unit}::{name}"),
                 None => array.to_owned(),
             },
             None => array.to_owned(),
@@ -102,14 +102,17 @@ impl<'s> Aligned<'s> {
             names: Renamings::default(),
             units,
         };
-        for &(was, now) in &aligned.units {
-            let (was, now) = (&old.units[was], &new.units[now]);
-            if was.name != now.name {
-                aligned.names.units.insert(was.name.clone(), now.name.clone());
+        for &(old_index, new_index) in &aligned.units {
+            let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
+            if old_unit.name != new_unit.name {
+                aligned.names.units.insert(old_unit.name.clone(), new_unit.name.clone());
             }
         }
-        let renamed: Vec<(String, String)> =
-            aligned.units.iter().flat_map(|&(was, now)| aligned.renamed_in(&old.units[was], &new.units[now])).collect();
+        let renamed: Vec<(String, String)> = aligned
+            .units
+            .iter()
+            .flat_map(|&(old_index, new_index)| aligned.renamed_in(&old.units[old_index], &new.units[new_index]))
+            .collect();
         aligned.names.arrays.extend(renamed);
         aligned.align(None);
         aligned
@@ -120,17 +123,17 @@ impl<'s> Aligned<'s> {
     /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
     /// `a(j,1)`.
     pub(super) fn align(&mut self, layouts: Option<&FxHashMap<String, Layout>>) {
-        for &(was, now) in &self.units {
-            let (old_unit, new_unit) = (&self.old.units[was], &self.new.units[now]);
+        for &(old_index, new_index) in &self.units {
+            let (old_unit, new_unit) = (&self.old.units[old_index], &self.new.units[new_index]);
             // If no statement was added or removed, the order determines the pairs.
             let hashes = |unit: &'s UnitSnapshot| unit.statements.iter().map(|statement| statement.hash);
             if hashes(old_unit).eq(hashes(new_unit)) {
-                self.statements[now] = Some((old_unit, StatementPairs::InOrder));
+                self.statements[new_index] = Some((old_unit, StatementPairs::InOrder));
                 continue;
             }
-            let names = old_unit.statements.iter().flat_map(|statement| &statement.uses).filter_map(|used| {
-                let now = self.names.arrays.get(&*used.array)?;
-                Some((used.name.to_string(), own_name(now).to_owned()))
+            let names = old_unit.statements.iter().flat_map(|statement| &statement.uses).filter_map(|array_use| {
+                let new_name = self.names.arrays.get(&*array_use.array)?;
+                Some((array_use.name.to_string(), own_name(new_name).to_owned()))
             });
             let names: FxHashMap<String, String> = names.collect();
             let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
@@ -141,20 +144,20 @@ impl<'s> Aligned<'s> {
                 if layouts.is_none() || is_in_order && !statement.uses.is_empty() {
                     return statement.hash;
                 }
-                token(statement, &|used| {
-                    let array = if is_old { self.names.current(&used.array) } else { used.array.to_string() };
-                    let subscripts = used.subscripts.as_ref().map(|all| match layout_of(&array) {
-                        Some(layout) if all.len() == if is_old { layout.old_rank } else { layout.rank() } => {
-                            let kept = |(new, from): (usize, &Option<usize>)| match from {
+                token(statement, &|array_use| {
+                    let array = if is_old { self.names.current(&array_use.array) } else { array_use.array.to_string() };
+                    let subscripts = array_use.subscripts.as_ref().map(|subscripts| match layout_of(&array) {
+                        Some(layout) if subscripts.len() == if is_old { layout.old_rank } else { layout.rank() } => {
+                            let dimension_text = |(new, from): (usize, &Option<usize>)| match from {
                                 Some(from) if is_old => {
-                                    all[*from].map(&|one| shifted(one, layout.shift[new])).to_string()
+                                    subscripts[*from].map(&|sum| shifted(sum, layout.shift[new])).to_string()
                                 }
-                                Some(_) => all[new].to_string(),
+                                Some(_) => subscripts[new].to_string(),
                                 None => String::new(),
                             };
-                            layout.from.iter().enumerate().map(kept).collect::<Vec<_>>().join(",")
+                            layout.from.iter().enumerate().map(dimension_text).collect::<Vec<_>>().join(",")
                         }
-                        _ => list(Some(all)),
+                        _ => list(Some(subscripts)),
                     });
                     (array, subscripts)
                 })
@@ -164,53 +167,57 @@ impl<'s> Aligned<'s> {
             let pairs =
                 matching::statements((&old_unit.statements, &old_tokens), (&new_unit.statements, &new_tokens), &names);
             let by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
-            self.statements[now] = Some((old_unit, StatementPairs::ByNew(by_new)));
+            self.statements[new_index] = Some((old_unit, StatementPairs::ByNew(by_new)));
         }
     }
 
     /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
     /// kind and bounds, and no other removed or added array does.
     fn renamed_in(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
-        let is_in = |unit: &UnitSnapshot, array: &str| unit.arrays.iter().any(|declared| declared.array == array);
-        let gone: Vec<&ArrayDeclaration> =
-            old.arrays.iter().filter(|declared| !is_in(new, &self.names.current(&declared.array))).collect();
+        let is_declared_in =
+            |unit: &UnitSnapshot, array: &str| unit.arrays.iter().any(|declared| declared.array == array);
+        let removed_arrays: Vec<&ArrayDeclaration> =
+            old.arrays.iter().filter(|declared| !is_declared_in(new, &self.names.current(&declared.array))).collect();
         let is_new = |array: &str| old.arrays.iter().all(|declared| self.names.current(&declared.array) != array);
-        let came: Vec<&ArrayDeclaration> = new.arrays.iter().filter(|declared| is_new(&declared.array)).collect();
+        let added_arrays: Vec<&ArrayDeclaration> =
+            new.arrays.iter().filter(|declared| is_new(&declared.array)).collect();
         let is_kind =
-            |one: &ArrayDeclaration, other: &ArrayDeclaration| one.type_ == other.type_ && one.kind == other.kind;
-        let is_same =
-            |one: &ArrayDeclaration, other: &ArrayDeclaration| is_kind(one, other) && one.bounds == other.bounds;
-        let only = |of: &ArrayDeclaration,
-                    among: &[&'s ArrayDeclaration],
-                    same: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
-            let mut found = among.iter().copied().filter(|other| same(of, other));
-            found.next().filter(|_| found.next().is_none())
-        };
-        let pair = |was: &&ArrayDeclaration| {
-            let same = |same: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
-                let now = only(was, &came, same)?;
-                only(now, &gone, same).map(|_| (was.array.clone(), now.array.clone()))
+            |left: &ArrayDeclaration, right: &ArrayDeclaration| left.type_ == right.type_ && left.kind == right.kind;
+        let is_identical =
+            |left: &ArrayDeclaration, right: &ArrayDeclaration| is_kind(left, right) && left.bounds == right.bounds;
+        let unique_match =
+            |declaration: &ArrayDeclaration,
+             candidates: &[&'s ArrayDeclaration],
+             is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
+                let mut matches = candidates.iter().copied().filter(|candidate| is_match(declaration, candidate));
+                matches.next().filter(|_| matches.next().is_none())
             };
-            same(&is_same).or_else(|| same(&is_kind))
+        let pair = |old_declaration: &&ArrayDeclaration| {
+            let pair_by = |is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
+                let new_declaration = unique_match(old_declaration, &added_arrays, is_match)?;
+                unique_match(new_declaration, &removed_arrays, is_match)
+                    .map(|_| (old_declaration.array.clone(), new_declaration.array.clone()))
+            };
+            pair_by(&is_identical).or_else(|| pair_by(&is_kind))
         };
-        gone.iter().filter_map(pair).collect()
+        removed_arrays.iter().filter_map(pair).collect()
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
     pub(super) fn moved(&self) -> FxHashSet<&'s str> {
-        let mut moved = FxHashSet::default();
-        for (unit, was, pairs) in self.matched_units() {
+        let mut moved_arrays = FxHashSet::default();
+        for (unit, old_unit, pairs) in self.matched_units() {
             // Shared statements are equal. After a renaming, however, their uses may not pair by position.
-            if self.names.is_empty() && Arc::ptr_eq(&unit.statements, &was.statements) {
+            if self.names.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
                 continue;
             }
-            self.visit_uses((unit, was, pairs), &|_| true, &mut |before, now| {
-                if before.used().subscripts != now.used().subscripts {
-                    moved.insert(&*now.used().array);
+            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |before, new_site| {
+                if before.used().subscripts != new_site.used().subscripts {
+                    moved_arrays.insert(&*new_site.used().array);
                 }
             });
         }
-        moved
+        moved_arrays
     }
 
     /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
@@ -218,9 +225,9 @@ impl<'s> Aligned<'s> {
     pub(super) fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: FxHashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = FxHashMap::default();
         for matched in self.matched_units() {
-            self.visit_uses(matched, is_wanted, &mut |before, now| {
-                if is_wanted(&now.used().array) {
-                    uses.entry(&*now.used().array).or_default().push((before, now));
+            self.visit_uses(matched, is_wanted, &mut |before, new_site| {
+                if is_wanted(&new_site.used().array) {
+                    uses.entry(&*new_site.used().array).or_default().push((before, new_site));
                 }
             });
         }
@@ -230,46 +237,50 @@ impl<'s> Aligned<'s> {
     /// Returns each new unit that has an old counterpart, together with that counterpart.
     fn matched_units(&self) -> impl Iterator<Item = MatchedUnit<'_, 's>> {
         let units = self.new.units.iter().zip(&self.statements);
-        units.filter_map(|(unit, statements)| statements.as_ref().map(|(was, pairs)| (unit, *was, pairs)))
+        units.filter_map(|(unit, statements)| statements.as_ref().map(|(old_unit, pairs)| (unit, *old_unit, pairs)))
     }
 
     /// Visits the matched array uses of a unit as (old, new). Only statements whose new version uses a wanted array are
     /// visited.
     fn visit_uses(
         &self,
-        (unit, was, pairs): MatchedUnit<'_, 's>,
+        (unit, old_unit, pairs): MatchedUnit<'_, 's>,
         is_wanted: &dyn Fn(&str) -> bool,
         visit: &mut dyn FnMut(UseSite<'s>, UseSite<'s>),
     ) {
-        for (now, new) in unit.statements.iter().enumerate() {
-            let Some(before) = pairs.old(now).filter(|_| new.uses.iter().any(|used| is_wanted(&used.array))) else {
+        for (new_index, new) in unit.statements.iter().enumerate() {
+            let Some(before) =
+                pairs.old(new_index).filter(|_| new.uses.iter().any(|array_use| is_wanted(&array_use.array)))
+            else {
                 continue;
             };
-            for (old_use, new_use) in matching::uses(&was.statements[before], new, &|array| self.names.current(array)) {
-                let before = UseSite { unit: was, statement: before, used: old_use };
-                visit(before, UseSite { unit, statement: now, used: new_use });
+            for (old_use, new_use) in
+                matching::uses(&old_unit.statements[before], new, &|array| self.names.current(array))
+            {
+                let before = UseSite { unit: old_unit, statement: before, used: old_use };
+                visit(before, UseSite { unit, statement: new_index, used: new_use });
             }
         }
     }
 }
 
-/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other`, in order.
-fn shared_texts(unit: &UnitSnapshot, other: &UnitSnapshot) -> Vec<u64> {
-    let texts: FxHashSet<u64> = other.statements.iter().map(|statement| statement.hash).collect();
+/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other_unit`, in order.
+fn shared_texts(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
+    let texts: FxHashSet<u64> = other_unit.statements.iter().map(|statement| statement.hash).collect();
     let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());
     with_arrays.map(|statement| statement.hash).filter(|hash| texts.contains(hash)).collect()
 }
 
-/// Hashes a statement with its loop bounds and array uses, for matching. `written` returns the array and the subscripts
+/// Hashes a statement with its loop bounds and array uses, for matching. `use_key` returns the array and the subscripts
 /// to hash for a use.
-fn token(statement: &StatementSnapshot, written: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
+fn token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
     let mut hasher = DefaultHasher::new();
     (statement.hash, &statement.head).hash(&mut hasher);
-    for one in &statement.loops {
-        (&one.variable, one.bounds.to_string()).hash(&mut hasher);
+    for enclosing_loop in &statement.loops {
+        (&enclosing_loop.variable, enclosing_loop.bounds.to_string()).hash(&mut hasher);
     }
-    for used in &statement.uses {
-        written(used).hash(&mut hasher);
+    for array_use in &statement.uses {
+        use_key(array_use).hash(&mut hasher);
     }
     hasher.finish()
 }

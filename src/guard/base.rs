@@ -15,19 +15,19 @@ use camfort_project::workspace::{SourceOptions, revision};
 /// If the base cannot be used for a comparison, or is both a path and a revision.
 pub fn open(
     name: &str,
-    named: &[PathBuf],
+    named_paths: &[PathBuf],
     files: Vec<PathBuf>,
     options: &SourceOptions,
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let path = Path::new(name);
     // A change under review must not replace the revision that it is compared with by adding a directory `main`.
-    if path.exists() && named.first().is_some_and(|first| revision::exists(name, first)) {
+    if path.exists() && named_paths.first().is_some_and(|first| revision::exists(name, first)) {
         bail!("'{name}' is both a path and a git revision: write './{name}' for the path, or the id of the commit");
     }
     if path.is_dir() {
-        return program::with_directory(path, named, options, exclusions);
+        return program::with_directory(path, named_paths, options, exclusions);
     }
-    program::with_revision(name, named, files, options, exclusions)
+    program::with_revision(name, named_paths, files, options, exclusions)
         .with_context(|| format!("'{name}' is not a directory"))
 }

@@ -14,14 +14,14 @@ pub(super) fn builds<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> {
 
 /// Adds the units, arrays and statements that occur only in another preprocessor configuration. If several
 /// configurations have a declaration or statement, the version from the first configuration is retained.
-pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, further: Vec<UnitSnapshot>) {
-    for mut new in further {
+pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units: Vec<UnitSnapshot>) {
+    for mut new in additional_units {
         let Some(unit) = units.iter_mut().find(|unit| unit.name == new.name && unit.kind == new.kind) else {
             units.push(new);
             continue;
         };
-        let known: FxHashSet<&str> = unit.arrays.iter().map(|array| array.array.as_str()).collect();
-        new.arrays.retain(|array| !known.contains(array.array.as_str()));
+        let known_arrays: FxHashSet<&str> = unit.arrays.iter().map(|array| array.array.as_str()).collect();
+        new.arrays.retain(|array| !known_arrays.contains(array.array.as_str()));
         unit.arrays.extend(new.arrays);
         unit.statements = Arc::new(interleaved(&unit.statements, &new.statements));
         unit.not_understood = unit.not_understood.max(new.not_understood);
@@ -29,20 +29,26 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, further: Vec<Unit
 }
 
 /// Returns the union of two sequences of statements, in source order.
-fn interleaved(known: &[StatementSnapshot], further: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
+fn interleaved(
+    known_statements: &[StatementSnapshot],
+    additional_statements: &[StatementSnapshot],
+) -> Vec<StatementSnapshot> {
     let start = |statement: &StatementSnapshot| (Arc::clone(&statement.place.path), statement.place.start);
-    let positions: FxHashMap<_, usize> = known.iter().map(start).zip(0..).collect();
+    let positions: FxHashMap<_, usize> = known_statements.iter().map(start).zip(0..).collect();
     let (mut merged, mut copied) = (Vec::new(), 0);
-    for statement in further {
+    for statement in additional_statements {
         let position = positions.get(&start(statement));
-        let is_earlier = |other: &&StatementSnapshot| {
-            other.place.path == statement.place.path && other.place.start < statement.place.start
+        let is_earlier = |candidate: &&StatementSnapshot| {
+            candidate.place.path == statement.place.path && candidate.place.start < statement.place.start
         };
-        let end = position.map_or_else(|| copied + known[copied..].iter().take_while(is_earlier).count(), |at| at + 1);
-        merged.extend_from_slice(&known[copied..end.max(copied)]);
+        let end = position.map_or_else(
+            || copied + known_statements[copied..].iter().take_while(is_earlier).count(),
+            |index| index + 1,
+        );
+        merged.extend_from_slice(&known_statements[copied..end.max(copied)]);
         copied = end.max(copied);
         merged.extend(position.is_none().then(|| statement.clone()));
     }
-    merged.extend_from_slice(&known[copied..]);
+    merged.extend_from_slice(&known_statements[copied..]);
     merged
 }

@@ -30,9 +30,10 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns whether an element is passed to a dummy argument that is not known to be a scalar.
-    pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, _) = &used.role else { return false };
-        effective_rank(used, 1) == Some(0) && (callee(&self.new, unit, procedure).is_none() || self.is_row(unit, used))
+    pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
+        let UseKind::Argument(procedure, _) = &array_use.role else { return false };
+        effective_rank(array_use, 1) == Some(0)
+            && (callee(&self.new, unit, procedure).is_none() || self.is_row(unit, array_use))
     }
 
     /// Returns whether a procedure is an intrinsic that depends on neither the number nor the order of an array's
@@ -49,10 +50,10 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns whether an element or section is passed to a dummy argument of another rank, by sequence association.
-    pub(super) fn is_row(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, position) = &used.role else { return false };
+    pub(super) fn is_row(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
+        let UseKind::Argument(procedure, position) = &array_use.role else { return false };
         let dummy = dummy(&self.new, unit, procedure, position);
-        dummy.is_some_and(|dummy| effective_rank(used, 0) != Some(dummy.bounds.len()))
+        dummy.is_some_and(|dummy| effective_rank(array_use, 0) != Some(dummy.bounds.len()))
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
@@ -64,30 +65,32 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let units = self.new.get(name).map(Vec::as_slice).unwrap_or_default();
         let procedures: Vec<&&UnitSnapshot> =
             units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
-        let ([procedure], Some(body)) = (procedures.as_slice(), units.iter().find(|one| one.name == unit.name)) else {
+        let ([procedure], Some(body)) =
+            (procedures.as_slice(), units.iter().find(|candidate| candidate.name == unit.name))
+        else {
             return Vec::new();
         };
-        let mut found = Vec::new();
-        for (dummy, of_body) in procedure.dummies.iter().zip(&body.dummies) {
+        let mut stale_declarations = Vec::new();
+        for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
             let changed = format!("{}::{dummy}", procedure.name);
-            let own = format!("{}::{of_body}", body.name);
-            let declared = body.arrays.iter().find(|declared| declared.array == own);
+            let body_array = format!("{}::{body_dummy}", body.name);
+            let declared = body.arrays.iter().find(|declared| declared.array == body_array);
             let (Some(declared), Some((_, rank))) = (declared, self.changes.ranks(&changed)) else { continue };
             let layout = self.changes.layout(&changed, rank);
-            if self.changes.is_changed(&changed) && self.changes.layout(&own, declared.bounds.len()) != layout {
-                let why = format!(
-                    "'{of_body}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
+            if self.changes.is_changed(&changed) && self.changes.layout(&body_array, declared.bounds.len()) != layout {
+                let reason = format!(
+                    "'{body_dummy}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
                     list(Some(&declared.bounds))
                 );
-                found.push((declared, why));
+                stale_declarations.push((declared, reason));
             }
         }
-        found
+        stale_declarations
     }
 
     /// Returns whether an array is passed to a dummy argument whose layout changed.
-    pub(super) fn is_for_changed(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
-        let UseKind::Argument(procedure, position) = &used.role else { return false };
+    pub(super) fn is_for_changed(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
+        let UseKind::Argument(procedure, position) = &array_use.role else { return false };
         let dummy = dummy(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| self.changes.is_changed(&dummy.array))
     }
@@ -105,44 +108,45 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         else {
             return None;
         };
-        let was = dummy(&self.old, before.unwrap_or(unit), old_procedure, old_position)?;
-        let now = dummy(&self.new, unit, procedure, position)?;
+        let old_dummy = dummy(&self.old, before.unwrap_or(unit), old_procedure, old_position)?;
+        let new_dummy = dummy(&self.new, unit, procedure, position)?;
         let (old_rank, new_rank) = self.changes.ranks(&new.array)?;
         let actual_before = effective_rank(old, old_rank)?;
         let actual_now = effective_rank(new, new_rank)?;
         // The old call already used sequence association, so the shapes never had to match.
-        if actual_before != was.bounds.len() {
+        if actual_before != old_dummy.bounds.len() {
             return None;
         }
-        let shown = |declaration: &ArrayDeclaration| list(Some(&declaration.bounds));
-        if actual_now != now.bounds.len() && now.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
+        let bounds_text = |declaration: &ArrayDeclaration| list(Some(&declaration.bounds));
+        if actual_now != new_dummy.bounds.len()
+            && new_dummy.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
         {
-            let why = format!("'{}' is now passed to '{procedure}' by sequence association", new.text());
-            return Some(UseVerdict::new(UseClass::NotCompared, why));
+            let reason = format!("'{}' is now passed to '{procedure}' by sequence association", new.text());
+            return Some(UseVerdict::new(UseClass::NotCompared, reason));
         }
-        if actual_now != now.bounds.len() {
-            let why = format!(
+        if actual_now != new_dummy.bounds.len() {
+            let reason = format!(
                 "'{}' has rank {actual_now}, but the dummy argument '{}{}' of '{procedure}' has rank {}",
                 new.text(),
-                own_name(&now.array),
-                shown(now),
-                now.bounds.len()
+                own_name(&new_dummy.array),
+                bounds_text(new_dummy),
+                new_dummy.bounds.len()
             );
-            return Some(UseVerdict::new(UseClass::Argument, why));
+            return Some(UseVerdict::new(UseClass::Argument, reason));
         }
         if new.subscripts.is_some() || old.subscripts.is_some() {
             return None;
         }
-        let of_actual = self.changes.layout(&new.array, new_rank);
-        let of_dummy = self.changes.layout(&now.array, now.bounds.len());
-        if of_actual.from != of_dummy.from {
-            let why = format!(
+        let actual_layout = self.changes.layout(&new.array, new_rank);
+        let dummy_layout = self.changes.layout(&new_dummy.array, new_dummy.bounds.len());
+        if actual_layout.from != dummy_layout.from {
+            let reason = format!(
                 "The dimensions of '{}' no longer match the dummy argument '{}{}' of '{procedure}'",
                 new.name,
-                own_name(&now.array),
-                shown(now)
+                own_name(&new_dummy.array),
+                bounds_text(new_dummy)
             );
-            return Some(UseVerdict::new(UseClass::Argument, why));
+            return Some(UseVerdict::new(UseClass::Argument, reason));
         }
         Some(UseVerdict::follows())
     }
@@ -164,8 +168,8 @@ fn dummy<'s>(
     position: &str,
 ) -> Option<&'s ArrayDeclaration> {
     let unit = callee(procedures, from, procedure)?;
-    let wanted = format!("{}::{}", unit.name, dummy_name(unit, position)?);
-    unit.arrays.iter().find(|declared| declared.array == wanted)
+    let qualified_name = format!("{}::{}", unit.name, dummy_name(unit, position)?);
+    unit.arrays.iter().find(|declared| declared.array == qualified_name)
 }
 
 /// Returns the dummy argument for a keyword, or for a position counted from 1.
@@ -184,21 +188,21 @@ fn callee<'s>(
 ) -> Option<&'s UnitSnapshot> {
     let units = procedures.get(procedure)?;
     let host = |name: &str| name.rsplit_once("::").map(|(host, _)| host.to_owned());
-    let mut at = Some(from.name.clone());
-    let mut found = None;
-    while let (None, Some(name)) = (found, at) {
-        let wanted = format!("{name}::{procedure}");
-        found = units.iter().find(|unit| unit.name == wanted && unit.kind != UnitKind::InterfaceBody);
-        at = host(&name);
+    let mut scope = Some(from.name.clone());
+    let mut contained_unit = None;
+    while let (None, Some(name)) = (contained_unit, scope) {
+        let qualified_name = format!("{name}::{procedure}");
+        contained_unit = units.iter().find(|unit| unit.name == qualified_name && unit.kind != UnitKind::InterfaceBody);
+        scope = host(&name);
     }
     // Prefer the real procedure to an interface body.
     let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
-    let unit = match (found, procedures.as_slice()) {
+    let unit = match (contained_unit, procedures.as_slice()) {
         (Some(unit), _) => unit,
         (None, []) => units.first()?,
-        (None, several) => {
-            let file = nearest(several.iter().map(|unit| &unit.file), &from.file)?;
-            several.iter().find(|unit| unit.file == *file)?
+        (None, candidates) => {
+            let file = nearest(candidates.iter().map(|unit| &unit.file), &from.file)?;
+            candidates.iter().find(|unit| unit.file == *file)?
         }
     };
     Some(unit)
@@ -206,7 +210,7 @@ fn callee<'s>(
 
 /// Returns the rank of a reference, such as 1 for `a(:,j)`, or `None` if it is unknown. `rank` is the rank of the whole
 /// array.
-fn effective_rank(used: &ArrayUse, rank: usize) -> Option<usize> {
-    let Some(subscripts) = &used.subscripts else { return Some(rank) };
+fn effective_rank(array_use: &ArrayUse, rank: usize) -> Option<usize> {
+    let Some(subscripts) = &array_use.subscripts else { return Some(rank) };
     Some(subscripts.iter().filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..))).count())
 }

@@ -44,24 +44,24 @@ impl<'s> ChangedArrays<'s> {
         let old_name = |array: &str| aligned.names.current(array);
         add_declarations(&mut declared, aligned.old, &old_name, |declared| &mut declared.before);
         add_declarations(&mut declared, aligned.new, &str::to_owned, |declared| &mut declared.now);
-        let moved = aligned.moved();
+        let moved_arrays = aligned.moved();
         let mut bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)> = FxHashMap::default();
         for (array, declared) in &declared {
-            let (Some(before), Some(now)) = (declared.bounds_before(), declared.bounds_now()) else { continue };
-            if before != now || moved.contains(array.as_str()) {
-                bounds.insert(array.clone(), (before.to_vec(), now.to_vec()));
+            let (Some(before), Some(new_bounds)) = (declared.bounds_before(), declared.bounds_now()) else { continue };
+            if before != new_bounds || moved_arrays.contains(array.as_str()) {
+                bounds.insert(array.clone(), (before.to_vec(), new_bounds.to_vec()));
             }
         }
         let uses = aligned.uses(&|array| bounds.contains_key(array));
-        let layout = |(array, (before, now)): (&String, &(Vec<SymbolicSubscript>, Vec<SymbolicSubscript>))| {
+        let layout = |(array, (before, new_bounds)): (&String, &(Vec<SymbolicSubscript>, Vec<SymbolicSubscript>))| {
             let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
-            (array.clone(), layout::deduce(before, now, &|layout| votes(layout, uses)))
+            (array.clone(), layout::deduce(before, new_bounds, &|layout| votes(layout, uses)))
         };
         let layouts: FxHashMap<String, Layout> = bounds.iter().map(layout).collect();
         let statements = aligned.new.units.iter().flat_map(|unit| unit.statements.iter());
-        let is_shift_inquired = statements.flat_map(|statement| &statement.uses).any(|used| {
-            let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &used.role else { return false };
-            matches!(&**name, "lbound" | "ubound") && layouts.get(&*used.array).is_some_and(Layout::shifts_indices)
+        let is_shift_inquired = statements.flat_map(|statement| &statement.uses).any(|array_use| {
+            let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &array_use.role else { return false };
+            matches!(&**name, "lbound" | "ubound") && layouts.get(&*array_use.array).is_some_and(Layout::shifts_indices)
         });
         ChangedArrays { declared, layouts, bounds, names: aligned.names.clone(), is_shift_inquired }
     }
@@ -86,10 +86,10 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether the bounds of an array imply its layout, without the evidence of its uses.
     pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
-        self.bounds.get(array).is_some_and(|(before, now)| {
-            let layout = layout::deduce(before, now, &|_| 0);
+        self.bounds.get(array).is_some_and(|(before, new_bounds)| {
+            let layout = layout::deduce(before, new_bounds, &|_| 0);
             let keeps_extent = |&(old, new): &(usize, usize)| {
-                old == new && layout.shift[new] == 0 || layout::has_same_extent(&before[old], &now[new])
+                old == new && layout.shift[new] == 0 || layout::has_same_extent(&before[old], &new_bounds[new])
             };
             self.layouts.get(array) == Some(&layout) && layout.kept().iter().all(keeps_extent)
         })
@@ -105,20 +105,22 @@ impl<'s> ChangedArrays<'s> {
     pub(super) fn reported(&self) -> FxHashMap<String, ArrayReport> {
         let mut arrays = FxHashMap::default();
         for (name, declared) in &self.declared {
-            let (before, now) = (declared.before.all.first(), declared.changed_now());
-            let (Some(before), Some(now)) = (before, now) else { continue };
-            let layout = self.layout(name, now.bounds.len());
+            let (before, new_declaration) = (declared.before.all.first(), declared.changed_now());
+            let (Some(before), Some(new_declaration)) = (before, new_declaration) else { continue };
+            let layout = self.layout(name, new_declaration.bounds.len());
             let mut array = ArrayReport {
                 array: name.clone(),
                 before: Some((*before).clone()),
-                now: Some(now.clone()),
-                allocation: declared.changed_allocation().filter(|_| !layout.is_same() && before.bounds == now.bounds),
+                now: Some(new_declaration.clone()),
+                allocation: declared
+                    .changed_allocation()
+                    .filter(|_| !layout.is_same() && before.bounds == new_declaration.bounds),
                 uses: Vec::new(),
                 gone: 0,
                 layout,
             };
             if array.is_changed() {
-                array.uses.extend(declared.stale_declarations(now));
+                array.uses.extend(declared.stale_declarations(new_declaration));
             }
             arrays.insert(name.clone(), array);
         }
@@ -130,7 +132,9 @@ impl<'s> DeclarationPair<'s> {
     /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
     /// declaration.
     fn changed_now(&self) -> Option<&'s ArrayDeclaration> {
-        let is_new = |now: &&&'s ArrayDeclaration| self.before.all.iter().all(|before| before.bounds != now.bounds);
+        let is_new = |declaration: &&&'s ArrayDeclaration| {
+            self.before.all.iter().all(|before| before.bounds != declaration.bounds)
+        };
         self.now.all.iter().find(is_new).or(self.now.all.first()).copied()
     }
 
@@ -147,25 +151,30 @@ impl<'s> DeclarationPair<'s> {
     }
 
     fn changed_allocation(&self) -> Option<ChangedAllocation> {
-        let (before, now) = (self.bounds_before()?, self.bounds_now()?);
-        let place = Provenance::clone(self.now.allocated.get(now)?);
-        (before != now).then(|| ChangedAllocation { before: list(Some(before)), now: list(Some(now)), place })
+        let (before, new_bounds) = (self.bounds_before()?, self.bounds_now()?);
+        let location = Provenance::clone(self.now.allocated.get(new_bounds)?);
+        (before != new_bounds).then(|| ChangedAllocation {
+            before: list(Some(before)),
+            now: list(Some(new_bounds)),
+            place: location,
+        })
     }
 
     /// Reports the declarations of a COMMON array that still have the old bounds, although the declaration `changed`
     /// has new bounds.
     fn stale_declarations(&self, changed: &'s ArrayDeclaration) -> Vec<ComparedUse> {
-        let is_old = |now: &&&ArrayDeclaration| {
-            now.bounds != changed.bounds && self.before.all.iter().any(|before| before.bounds == now.bounds)
+        let is_old = |declaration: &&&ArrayDeclaration| {
+            declaration.bounds != changed.bounds
+                && self.before.all.iter().any(|before| before.bounds == declaration.bounds)
         };
-        let outcome = |now: &&ArrayDeclaration| {
-            let why = format!(
+        let outcome = |declaration: &&ArrayDeclaration| {
+            let reason = format!(
                 "'{}' is declared as '{}' here, and as '{}' elsewhere",
-                own_name(&now.array),
-                list(Some(&now.bounds)),
+                own_name(&declaration.array),
+                list(Some(&declaration.bounds)),
                 list(Some(&changed.bounds))
             );
-            ComparedUse::of_declaration(now, "", why)
+            ComparedUse::of_declaration(declaration, "", reason)
         };
         self.now.all.iter().filter(is_old).map(outcome).collect()
     }
@@ -179,11 +188,11 @@ fn add_declarations<'s>(
     side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,
 ) {
     for unit in &program.units {
-        for one in &unit.arrays {
-            side(declared.entry(name(&one.array)).or_default()).all.push(one);
+        for declaration in &unit.arrays {
+            side(declared.entry(name(&declaration.array)).or_default()).all.push(declaration);
         }
-        for (array, bounds, place) in allocations(unit) {
-            side(declared.entry(name(array)).or_default()).allocated.entry(bounds).or_insert(place);
+        for (array, bounds, location) in allocations(unit) {
+            side(declared.entry(name(array)).or_default()).allocated.entry(bounds).or_insert(location);
         }
     }
 }
@@ -204,18 +213,18 @@ fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
 
 fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
-    uses.filter(|used| used.role == UseKind::Allocate)
-        .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?, &used.place)))
+    uses.filter(|array_use| array_use.role == UseKind::Allocate)
+        .filter_map(|array_use| Some((&*array_use.array, array_use.subscripts.as_deref()?, &array_use.place)))
 }
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
 fn votes(layout: &Layout, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
     let no_loops = LoopChange::default();
-    let follows = |(before, now): &&(UseSite<'_>, UseSite<'_>)| {
-        let (old, new) = (before.used(), now.used());
+    let follows_layout = |(before, new_site): &&(UseSite<'_>, UseSite<'_>)| {
+        let (old, new) = (before.used(), new_site.used());
         new.subscripts.is_some()
             && Pair { old, new, layout, bounds: (&[], &[]), loops: &no_loops, in_subscripts: &[] }.verdict().class
                 == UseClass::Follows
     };
-    uses.iter().filter(follows).count()
+    uses.iter().filter(follows_layout).count()
 }

@@ -248,18 +248,18 @@ impl<'r, 't> UseCollector<'r, 't> {
         let classes = resolved.classify(tree, self.id, reference);
         let mut path = String::new();
         let mut type_: Option<SymbolType> = None;
-        for (at, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
-            let is_last = at + 1 == reference.parts.len();
+        for (part_index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
+            let is_last = part_index + 1 == reference.parts.len();
             let name = tree.names.text(part.name.name);
             let owner = type_;
-            let symbol = (at == 0).then(|| resolved.symbol_at(self.id, part.name.name)).flatten();
+            let symbol = (part_index == 0).then(|| resolved.symbol_at(self.id, part.name.name)).flatten();
             // An associate name for a whole variable is an alias of it.
             let symbol = symbol.map(|symbol| canonical(resolved, symbol));
             type_ = match owner.and_then(|owner| owner.derived()) {
-                Some(owner) if at > 0 => resolved.component(owner, name).and_then(|component| component.type_),
+                Some(owner) if part_index > 0 => resolved.component(owner, name).and_then(|component| component.type_),
                 _ => symbol.and_then(|symbol| resolved.symbol(symbol).type_),
             };
-            if at > 0 {
+            if part_index > 0 {
                 path.push('%');
             }
             path.push_str(name);
@@ -276,7 +276,7 @@ impl<'r, 't> UseCollector<'r, 't> {
                 }
                 PartClass::Intrinsic if is_last => self.intrinsic(name, part),
                 PartClass::Function | PartClass::StatementFunction | PartClass::Unknown if is_last => {
-                    let mark = if at == 0 { "" } else { "%" };
+                    let mark = if part_index == 0 { "" } else { "%" };
                     self.arguments(&format!("{mark}{name}"), part);
                 }
                 PartClass::Intrinsic
@@ -298,13 +298,13 @@ impl<'r, 't> UseCollector<'r, 't> {
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
         let (last, before) = reference.parts.split_last()?;
         let first = before.first()?;
-        let is_whole = last.lists.is_empty()
+        let is_whole_array = last.lists.is_empty()
             && matches!(resolved.classify(tree, statement, reference).last(), Some(PartClass::Array { .. }));
         let mut type_ = resolved.symbol(resolved.symbol_at(statement, first.name.name)?).type_?;
         for part in &before[1..] {
             type_ = resolved.component(type_.derived()?, tree.names.text(part.name.name))?.type_?;
         }
-        is_whole.then(|| component_key(resolved, Some(type_), tree.names.text(last.name.name)))
+        is_whole_array.then(|| component_key(resolved, Some(type_), tree.names.text(last.name.name)))
     }
 
     fn array(&mut self, role: &UseKind, array: String, (path, span): (&str, Span), part: &'t Part, lists: Lists) {
@@ -317,12 +317,12 @@ impl<'r, 't> UseCollector<'r, 't> {
             array: self.recorder.texts.get(array),
             name: self.recorder.texts.get(path),
             subscripts: first.map(|list| {
-                let all: Vec<SymbolicSubscript> = list
+                let subscripts: Vec<SymbolicSubscript> = list
                     .items
                     .iter()
                     .map(|item| SymbolicSubscript::from_argument(item, &|index| sum_of(index, names)))
                     .collect();
-                self.recorder.subscripts.get(all)
+                self.recorder.subscripts.get(subscripts)
             }),
             place: self.recorder.place(span),
             places: exact(items.iter().map(|item| self.recorder.place(item.span))),
@@ -336,8 +336,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         let before = self.uses.len();
         self.used(target, &UseKind::Reshape, Lists::AreSubscripts);
         self.uses.truncate(before + 1);
-        if let Some(used) = self.uses.get_mut(before) {
-            used.subscripts = Some(self.recorder.subscripts.get(shape));
+        if let Some(array_use) = self.uses.get_mut(before) {
+            array_use.subscripts = Some(self.recorder.subscripts.get(shape));
         }
     }
 
@@ -353,18 +353,18 @@ impl<'r, 't> UseCollector<'r, 't> {
     }
 
     fn arguments(&mut self, procedure: &str, part: &'t Part) {
-        let reading = std::mem::replace(&mut self.reading, UseKind::Read);
+        let outer_read_kind = std::mem::replace(&mut self.reading, UseKind::Read);
         let procedure = self.recorder.texts.get(procedure);
-        for (at, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
+        for (index, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
             let position = match item.keyword {
                 Some(keyword) => self.recorder.texts.get(self.recorder.text(keyword.name)),
-                None => self.recorder.texts.get((at + 1).to_string()),
+                None => self.recorder.texts.get((index + 1).to_string()),
             };
             let outer = std::mem::replace(&mut self.argument, UseKind::Argument(Arc::clone(&procedure), position));
             walk_argument(self, item, Access::Argument);
             self.argument = outer;
         }
-        self.reading = reading;
+        self.reading = outer_read_kind;
     }
 
     /// Visits a reference to an intrinsic function. If the call names one dimension of an array, as `size(a, 2)` does,
@@ -374,9 +374,9 @@ impl<'r, 't> UseCollector<'r, 't> {
         let Some(list) = part.lists.first() else { return };
         let function = intrinsics::function(name);
         let dimension = function.and_then(|function| asked_dimension(function, list, names));
-        let is_whole = function.is_some_and(takes_wholes);
+        let takes_whole_arrays = function.is_some_and(takes_wholes);
         let texts = &self.recorder.texts;
-        for (at, item) in list.items.iter().enumerate() {
+        for (index, item) in list.items.iter().enumerate() {
             let ArgumentValue::Expression(value) = &item.value else { continue };
             let role = match dimension {
                 // The dimension number may need to change, so it is compared and not used for matching.
@@ -384,8 +384,8 @@ impl<'r, 't> UseCollector<'r, 't> {
                     self.masked.push(value.span);
                     continue;
                 }
-                Some((number, _)) if at == 0 => UseKind::Inquiry(texts.get(name), number),
-                _ if is_whole => UseKind::Argument(texts.get(name), texts.get((at + 1).to_string())),
+                Some((number, _)) if index == 0 => UseKind::Inquiry(texts.get(name), number),
+                _ if takes_whole_arrays => UseKind::Argument(texts.get(name), texts.get((index + 1).to_string())),
                 _ => {
                     self.expression(value, Access::Read);
                     continue;
@@ -437,28 +437,28 @@ fn asked_dimension<'l>(
 fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };
-    let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
+    let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
     let function = intrinsics::function(names.text(part.name.name))?;
-    if !is_whole || function.shape != ResultShape::Reshaped {
+    if !is_whole_array || function.shape != ResultShape::Reshaped {
         return None;
     }
     let shape = function.argument("shape", part.lists.first()?, names)?;
     let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
-    let is_plain = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
+    let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
     let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, names)));
-    values.iter().all(is_plain).then(|| extents.collect())
+    values.iter().all(is_explicit_value).then(|| extents.collect())
 }
 
 /// Returns the name that identifies a component across files: `type%component` if the derived type is known.
 fn component_key(resolved: &Resolved, owner: Option<SymbolType>, name: &str) -> String {
-    let mut at = owner.and_then(|owner| owner.derived());
+    let mut ancestor = owner.and_then(|owner| owner.derived());
     // Find the ancestor type that declares the component. The limit guards against cyclic extension.
     for _ in 0..64 {
-        let Some(table) = at.and_then(|id| resolved.derived_type(id)) else { break };
+        let Some(table) = ancestor.and_then(|id| resolved.derived_type(id)) else { break };
         if table.parent.is_none() || table.components.iter().any(|component| component.name == name) {
             return format!("{}%{name}", table.name);
         }
-        at = table.parent;
+        ancestor = table.parent;
     }
     format!("%{name}")
 }

@@ -123,14 +123,14 @@ impl FileComments {
     pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
         let scopes = input.scopes;
         let attached = input.specifications.attached.iter().enumerate();
-        let place = |text: &SpecificationText, is_editable: bool| CommentPlace {
+        let comment_place = |text: &SpecificationText, is_editable: bool| CommentPlace {
             location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
             lines: CommentLines::from_text(scopes.tree, text),
             is_editable: is_editable && scopes.tree.source.texts.in_root(whole_span(text)),
         };
         let comments = attached.map(|(number, attached)| SpecificationComment {
             specification: attached.specification.clone(),
-            place: place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
+            place: comment_place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
             names: names(scopes, &attached.specification.region, attached.unit, attached.order),
             meaning: scopes
                 .denote(&attached.specification.region, HIGHEST_RANK, &[], attached.unit, attached.order)
@@ -142,7 +142,7 @@ impl FileComments {
         let regions = scopes.regions.all().iter().map(|(declared, _)| RecordedRegion {
             id: id(scopes, declared),
             declaration: declared.declaration.clone(),
-            place: place(&declared.text, true),
+            place: comment_place(&declared.text, true),
             names: names(scopes, &declared.declaration.region, declared.unit, declared.order),
         });
         FileComments { path: scopes.tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
@@ -150,7 +150,7 @@ impl FileComments {
 }
 
 fn of_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> CommentClaim {
-    let read = claim.read.and_then(|(computation, described)| match described {
+    let read = claim.read.and_then(|(computation, description)| match description {
         Ok(access) => {
             let reads = access.reads.iter().map(|read| (read.statement, read.span, on_paper(&read.offsets)));
             let read = read_array(input, computation, &access.spelling, reads);
@@ -174,27 +174,37 @@ fn read_array(
     reads: impl Iterator<Item = (StatementId, Span, Offsets)>,
 ) -> ReadArray {
     let texts = &input.scopes.tree.source.texts;
-    let place = |(statement, span, offsets)| ((input.place_of(statement), Location::from_span(texts, span)), offsets);
-    let (reads, offsets) = reads.map(place).unzip();
+    let locate_read =
+        |(statement, span, offsets)| ((input.place_of(statement), Location::from_span(texts, span)), offsets);
+    let (reads, offsets) = reads.map(locate_read).unzip();
     let root = input.place_of(computation.statement);
-    let followed = Vec::new();
-    ReadArray { name: spelling.to_ascii_lowercase(), root, reads, offsets, followed, read_once: true }
+    let followed_dimensions = Vec::new();
+    ReadArray {
+        name: spelling.to_ascii_lowercase(),
+        root,
+        reads,
+        offsets,
+        followed: followed_dimensions,
+        read_once: true,
+    }
 }
 
 fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
     let in_dimension = |dimension: usize| {
-        let mut found: Option<FollowedDimension> = None;
+        let mut first_dimension: Option<FollowedDimension> = None;
         for read in &access.reads {
-            let this = match read.offsets[dimension].map(DecodedIndex::decode) {
-                Some(DecodedIndex::Offset(Direction::Along(of), _)) => FollowedDimension::Along(of),
+            let read_dimension = match read.offsets[dimension].map(DecodedIndex::decode) {
+                Some(DecodedIndex::Offset(Direction::Along(target_dimension), _)) => {
+                    FollowedDimension::Along(target_dimension)
+                }
                 Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Usual,
                 Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed) | None => continue,
             };
-            if *found.get_or_insert(this) != this {
+            if *first_dimension.get_or_insert(read_dimension) != read_dimension {
                 return FollowedDimension::Several;
             }
         }
-        found.unwrap_or(FollowedDimension::Usual)
+        first_dimension.unwrap_or(FollowedDimension::Usual)
     };
     (0..access.usual.len()).map(in_dimension).collect()
 }
@@ -207,11 +217,11 @@ fn names(
     unit: Option<UnitId>,
     order: usize,
 ) -> FxHashSet<RegionVariableId> {
-    let of = |(name, source): (String, RegionSource<'_>)| match source {
+    let variable_id = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::Here(declared) => id(scopes, declared),
         RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },
     };
-    scopes.sources(region, unit, order).into_iter().map(of).collect()
+    scopes.sources(region, unit, order).into_iter().map(variable_id).collect()
 }
 
 fn id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId {

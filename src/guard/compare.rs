@@ -49,19 +49,21 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reported();
     let mut suspicions = Vec::new();
     for (unit, pairs) in new.units.iter().zip(&aligned.statements) {
-        for (declared, why) in calls.stale_interfaces(unit) {
+        for (declared, reason) in calls.stale_interfaces(unit) {
             let array = arrays.entry(declared.array.clone()).or_insert_with(|| ArrayReport::unknown(&declared.array));
-            array.uses.push(ComparedUse::of_declaration(declared, &unit.name, why));
+            array.uses.push(ComparedUse::of_declaration(declared, &unit.name, reason));
         }
         let loops = LazyCell::new(|| UnitLoops::new(unit));
-        let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(was, _)| was)));
-        for (at, statement) in unit.statements.iter().enumerate() {
-            let before = pairs.as_ref().and_then(|(was, pairs)| Some((*was, pairs.old(at)?)));
-            let is_concerned = |used: &ArrayUse| changes.is_changed(&used.array) || calls.is_for_changed(unit, used);
-            let concerned = statement.uses.iter().any(is_concerned);
-            if concerned {
+        let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(old_unit, _)| old_unit)));
+        for (position, statement) in unit.statements.iter().enumerate() {
+            let before = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old(position)?)));
+            let is_concerned =
+                |array_use: &ArrayUse| changes.is_changed(&array_use.array) || calls.is_for_changed(unit, array_use);
+            let is_affected = statement.uses.iter().any(is_concerned);
+            if is_affected {
                 let loops = (&*old_loops, &*loops);
-                let compared = ComparedStatement { changes: &changes, calls: &calls, unit, at, before, loops };
+                let compared =
+                    ComparedStatement { changes: &changes, calls: &calls, unit, at: position, before, loops };
                 suspicions.extend(compared.into_arrays(&mut arrays));
             }
         }
@@ -71,13 +73,18 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
     for array in &mut arrays {
-        let key = |used: &ComparedUse| (used.class, used.place.location());
+        let key = |array_use: &ComparedUse| (array_use.class, array_use.place.location());
         array.uses.sort_by_cached_key(key);
     }
     let paired_old: FxHashSet<usize> = aligned.units.iter().map(|&(old, _)| old).collect();
     let paired_new: FxHashSet<usize> = aligned.units.iter().map(|&(_, new)| new).collect();
     let names = |units: &[UnitSnapshot], paired: &FxHashSet<usize>| {
-        units.iter().enumerate().filter(|(at, _)| !paired.contains(at)).map(|(_, unit)| unit.name.clone()).collect()
+        units
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| !paired.contains(index))
+            .map(|(_, unit)| unit.name.clone())
+            .collect()
     };
     ProgramComparison {
         arrays,
@@ -93,15 +100,17 @@ fn count_gone(aligned: &Aligned<'_>, changes: &ChangedArrays<'_>, arrays: &mut F
     let new_of: FxHashMap<usize, usize> = aligned.units.iter().copied().collect();
     for (old, unit) in aligned.old.units.iter().enumerate() {
         let pairs = new_of.get(&old).and_then(|&new| aligned.statements[new].as_ref());
-        let kept: FxHashSet<usize> = match pairs {
+        let matched_statements: FxHashSet<usize> = match pairs {
             Some((_, StatementPairs::InOrder)) => continue,
             Some((_, StatementPairs::ByNew(pairs))) => pairs.values().copied().collect(),
             None => FxHashSet::default(),
         };
-        for (_, statement) in unit.statements.iter().enumerate().filter(|(at, _)| !kept.contains(at)) {
-            for used in &statement.uses {
-                let now = aligned.names.current(&used.array);
-                if let Some(array) = arrays.get_mut(&now).filter(|_| changes.is_changed(&now)) {
+        for (_, statement) in
+            unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index))
+        {
+            for array_use in &statement.uses {
+                let new_name = aligned.names.current(&array_use.array);
+                if let Some(array) = arrays.get_mut(&new_name).filter(|_| changes.is_changed(&new_name)) {
                     array.gone += 1;
                 }
             }

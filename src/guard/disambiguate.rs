@@ -17,20 +17,20 @@ use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name}
 /// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
 /// unique.
 pub(super) fn plain_name(unit: &str) -> &str {
-    let own = unit.rsplit("::").next().unwrap_or(unit);
-    own.split_once(" (").map_or(own, |(name, _)| name)
+    let unqualified_name = unit.rsplit("::").next().unwrap_or(unit);
+    unqualified_name.split_once(" (").map_or(unqualified_name, |(name, _)| name)
 }
 
 /// Returns the file whose path shares the most directories with `to`. In a tie, the first file wins.
 pub(super) fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
     let common = |file: &str| {
-        let (one, other) = (Path::new(file).components(), Path::new(to).components());
-        one.zip(other).take_while(|(one, other)| one == other).count()
+        let (file_components, target_components) = (Path::new(file).components(), Path::new(to).components());
+        file_components.zip(target_components).take_while(|(left, right)| left == right).count()
     };
     let mut best: Option<(usize, &'f F)> = None;
     for file in files {
         let shared = common(file.as_ref());
-        if best.is_none_or(|(most, _)| shared > most) {
+        if best.is_none_or(|(best_count, _)| shared > best_count) {
             best = Some((shared, file));
         }
     }
@@ -94,14 +94,14 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
     };
     let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
     let by_statements: FxHashMap<*const Vec<StatementSnapshot>, usize> =
-        new.units.iter().enumerate().map(|(at, unit)| (Arc::as_ptr(&unit.statements), at)).collect();
+        new.units.iter().enumerate().map(|(index, unit)| (Arc::as_ptr(&unit.statements), index)).collect();
     let mut shared: Vec<(usize, usize)> = Vec::new();
-    for (at, unit) in old.units.iter_mut().enumerate() {
-        let now = by_statements.get(&Arc::as_ptr(&unit.statements)).copied();
-        if let Some(now) = now.filter(|&now| old_names[at] == new_names[now]) {
+    for (old_index, unit) in old.units.iter_mut().enumerate() {
+        let new_index = by_statements.get(&Arc::as_ptr(&unit.statements)).copied();
+        if let Some(new_index) = new_index.filter(|&new_index| old_names[old_index] == new_names[new_index]) {
             // Drop this reference for now, so that the new unit can rename the statements without copying them.
             unit.statements = Arc::default();
-            shared.push((at, now));
+            shared.push((old_index, new_index));
         }
     }
     for (side, snapshot, names) in
@@ -111,8 +111,8 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
             rename_arrays_in(unit, names, &|unit, array| new_name(side, unit, array));
         }
     }
-    for (before, now) in shared {
-        old.units[before].statements = Arc::clone(&new.units[now].statements);
+    for (before, new_index) in shared {
+        old.units[before].statements = Arc::clone(&new.units[new_index].statements);
     }
 }
 
@@ -121,13 +121,13 @@ type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
 
 /// Returns the replacement names of the arrays that a unit uses.
 fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) -> ArrayRenamings {
-    let mut met: FxHashSet<&str> = FxHashSet::default();
+    let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
-    for used in unit.statements.iter().flat_map(|statement| &statement.uses) {
-        if met.insert(&used.array)
-            && let Some(name) = new_name(side, unit, &used.array)
+    for array_use in unit.statements.iter().flat_map(|statement| &statement.uses) {
+        if seen_arrays.insert(&array_use.array)
+            && let Some(name) = new_name(side, unit, &array_use.array)
         {
-            names.insert(Arc::clone(&used.array), name.into());
+            names.insert(Arc::clone(&array_use.array), name.into());
         }
     }
     names
@@ -149,9 +149,9 @@ fn rename_arrays_in(
     if names.is_empty() || unit.statements.is_empty() {
         return;
     }
-    for used in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {
-        if let Some(name) = names.get(&used.array) {
-            used.array = Arc::clone(name);
+    for array_use in Arc::make_mut(&mut unit.statements).iter_mut().flat_map(|statement| &mut statement.uses) {
+        if let Some(name) = names.get(&array_use.array) {
+            array_use.array = Arc::clone(name);
         }
     }
 }
@@ -166,52 +166,53 @@ pub(super) fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(us
     // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
     let mut by_now: FxHashMap<(String, String), String> = FxHashMap::default();
-    let mut of_new: FxHashMap<(String, String), String> = FxHashMap::default();
-    let mut of_old: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut new_bounds_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut old_bounds_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
     for unit in &old.units {
         for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
-            let was = list(Some(&declared.bounds));
-            groups.entry(declared.array.clone()).or_default().insert(was.clone());
-            of_old.insert((unit.name.clone(), declared.array.clone()), was);
+            let old_bounds = list(Some(&declared.bounds));
+            groups.entry(declared.array.clone()).or_default().insert(old_bounds.clone());
+            old_bounds_by_member.insert((unit.name.clone(), declared.array.clone()), old_bounds);
         }
     }
     for matched in [true, false] {
-        for (at, unit) in new.units.iter().enumerate() {
+        for (new_index, unit) in new.units.iter().enumerate() {
             for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
-                let now = list(Some(&declared.bounds));
-                let was = old_of.get(&at).and_then(|&old_at| bounds(&old.units[old_at], &declared.array));
-                if was.is_some() != matched {
+                let new_bounds = list(Some(&declared.bounds));
+                let old_bounds =
+                    old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declared.array));
+                if old_bounds.is_some() != matched {
                     continue;
                 }
-                let key = (declared.array.clone(), now.clone());
-                let group = was.unwrap_or_else(|| by_now.get(&key).cloned().unwrap_or(now));
+                let key = (declared.array.clone(), new_bounds.clone());
+                let group = old_bounds.unwrap_or_else(|| by_now.get(&key).cloned().unwrap_or(new_bounds));
                 by_now.entry(key).or_insert_with(|| group.clone());
                 groups.entry(declared.array.clone()).or_default().insert(group.clone());
-                of_new.insert((unit.name.clone(), declared.array.clone()), group);
+                new_bounds_by_member.insert((unit.name.clone(), declared.array.clone()), group);
             }
         }
     }
-    groups.retain(|_, of_array| of_array.len() > 1);
+    groups.retain(|_, array_groups| array_groups.len() > 1);
     if groups.is_empty() {
         return;
     }
     let new_name = |side: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
         let group_of = match side {
-            ProgramVersion::Old => &of_old,
-            ProgramVersion::New => &of_new,
+            ProgramVersion::Old => &old_bounds_by_member,
+            ProgramVersion::New => &new_bounds_by_member,
         };
         // An internal procedure uses the declarations of its host.
-        let mut at = Some(unit.name.as_str());
+        let mut scope = Some(unit.name.as_str());
         let group = loop {
-            let unit = at?;
+            let unit = scope?;
             match group_of.get(&(unit.to_owned(), array.to_owned())) {
                 Some(group) => break group,
-                None => at = unit.rsplit_once("::").map(|(host, _)| host),
+                None => scope = unit.rsplit_once("::").map(|(host, _)| host),
             }
         };
-        let (block, own) = array.strip_prefix('/')?.rsplit_once('/')?;
-        Some(format!("/{block} {group}/{own}"))
+        let (block, array_name) = array.strip_prefix('/')?.rsplit_once('/')?;
+        Some(format!("/{block} {group}/{array_name}"))
     };
     rename_arrays(old, new, &new_name);
 }

@@ -65,12 +65,12 @@ impl<'a> ArrayRecord<'a> {
     /// The name of the record in the JSON output.
     const NAME: &'static str = "array";
 
-    fn new(report: &'a ArrayReport, speller: Speller<'_>, place: &Location) -> Self {
+    fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
         let declaration = |declared: &'a ArrayDeclaration| DeclarationRecord {
-            name: speller.identity(&declared.array, place),
-            bounds: speller.sentence(&list(Some(&declared.bounds)), place),
+            name: speller.identity(&declared.array, location),
+            bounds: speller.sentence(&list(Some(&declared.bounds)), location),
             kind: &declared.kind,
-            type_: speller.sentence(&declared.type_, place),
+            type_: speller.sentence(&declared.type_, location),
         };
         ArrayRecord {
             name: &report.array,
@@ -112,69 +112,70 @@ impl ArrayFindings {
 /// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
 pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
     let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
-    let worst = |array: &ArrayReport| array.uses.iter().map(|used| used.class).min().unwrap_or(UseClass::Follows);
-    arrays.sort_by(|one, other| (worst(one), &one.array).cmp(&(worst(other), &other.array)));
+    let worst =
+        |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::Follows);
+    arrays.sort_by(|left, right| (worst(left), &left.array).cmp(&(worst(right), &right.array)));
     arrays.into_iter().filter_map(|array| group(array, speller)).collect()
 }
 
 fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
     let allocated = array.allocation.as_ref().map(|allocation| &allocation.place);
     let declared = array.now.as_ref().map(|declaration| &declaration.place);
-    let location = allocated.or(declared).or(array.uses.first().map(|used| &used.place))?.location();
+    let location = allocated.or(declared).or(array.uses.first().map(|array_use| &array_use.place))?.location();
     let message = speller.sentence(&headline(array), &location);
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.remark(counts(array));
     heading.record(ArrayRecord::NAME, &record);
-    let uses = array.uses.iter().map(|used| finding(array, used, speller)).collect();
+    let uses = array.uses.iter().map(|array_use| finding(array, array_use, speller)).collect();
     Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
 /// Describes the change of an array.
 fn headline(array: &ArrayReport) -> String {
     let name = &array.array;
-    let (Some(before), Some(now)) = (&array.before, &array.now) else {
+    let (Some(before), Some(new_declaration)) = (&array.before, &array.now) else {
         return format!("'{name}' is declared as before");
     };
     let shape = |declared: &ArrayDeclaration| list(Some(&declared.bounds));
-    let mut what = Vec::new();
-    if before.array != now.array {
-        what.push(format!("'{name}' replaces '{}'", before.array));
+    let mut clauses = Vec::new();
+    if before.array != new_declaration.array {
+        clauses.push(format!("'{name}' replaces '{}'", before.array));
     }
-    if before.bounds != now.bounds {
-        what.push(format!("'{name}' changed from {} to {}", shape(before), shape(now)));
+    if before.bounds != new_declaration.bounds {
+        clauses.push(format!("'{name}' changed from {} to {}", shape(before), shape(new_declaration)));
     }
-    if let Some(ChangedAllocation { before, now, .. }) = &array.allocation {
-        what.push(format!("'{name}' changed from {before} to {now}"));
+    if let Some(ChangedAllocation { before, now: new_bounds, .. }) = &array.allocation {
+        clauses.push(format!("'{name}' changed from {before} to {new_bounds}"));
     }
-    if before.kind != now.kind {
-        what.push(format!("'{name}' changed from {} to {}", before.kind, now.kind));
+    if before.kind != new_declaration.kind {
+        clauses.push(format!("'{name}' changed from {} to {}", before.kind, new_declaration.kind));
     }
-    if before.type_ != now.type_ {
-        what.push(format!("'{name}' changed from {} to {}", before.type_, now.type_));
+    if before.type_ != new_declaration.type_ {
+        clauses.push(format!("'{name}' changed from {} to {}", before.type_, new_declaration.type_));
     }
     if array.is_changed() {
         let words = array.layout.words();
-        what.push(if what.is_empty() { format!("'{name}' is declared as before: {words}") } else { words });
-    } else if what.is_empty() {
-        what.push(format!("'{name}' is declared as before"));
+        clauses.push(if clauses.is_empty() { format!("'{name}' is declared as before: {words}") } else { words });
+    } else if clauses.is_empty() {
+        clauses.push(format!("'{name}' is declared as before"));
     }
-    what.join("; ")
+    clauses.join("; ")
 }
 
 /// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.
 fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
-    let of = |class: UseClass, one: &str, several: &str| match count(class) {
+    let phrase_for = |class: UseClass, singular: &str, plural: &str| match count(class) {
         0 => None,
-        1 => Some(format!("1 {one}")),
-        number => Some(format!("{number} {several}")),
+        1 => Some(format!("1 {singular}")),
+        number => Some(format!("{number} {plural}")),
     };
     let parts = [
-        of(UseClass::DiffersOtherwise, "changed unexpectedly", "changed unexpectedly"),
-        of(UseClass::StillOld, "is stale", "are stale"),
-        of(UseClass::Argument, "does not match its dummy argument", "do not match their dummy arguments"),
-        of(UseClass::NotCompared, "could not be compared", "could not be compared"),
-        of(UseClass::Follows, "is up to date", "are up to date"),
+        phrase_for(UseClass::DiffersOtherwise, "changed unexpectedly", "changed unexpectedly"),
+        phrase_for(UseClass::StillOld, "is stale", "are stale"),
+        phrase_for(UseClass::Argument, "does not match its dummy argument", "do not match their dummy arguments"),
+        phrase_for(UseClass::NotCompared, "could not be compared", "could not be compared"),
+        phrase_for(UseClass::Follows, "is up to date", "are up to date"),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
@@ -182,9 +183,9 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
 fn counts(array: &ArrayReport) -> String {
     let mut parts = counts_in_words(|class| array.count(class));
     if array.gone > 0 {
-        let gone = if array.gone == 1 { "was removed" } else { "were removed" };
+        let verb_phrase = if array.gone == 1 { "was removed" } else { "were removed" };
         let separator = if parts.is_empty() { "" } else { ", " };
-        parts.push_str(&format!("{separator}{} {gone}", array.gone));
+        parts.push_str(&format!("{separator}{} {verb_phrase}", array.gone));
     }
     match (parts.is_empty(), array.is_changed()) {
         (false, _) => format!("uses: {parts}"),
@@ -193,26 +194,27 @@ fn counts(array: &ArrayReport) -> String {
     }
 }
 
-fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Finding {
-    let rule: &'static Rule = match used.class {
+fn finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_>) -> Finding {
+    let rule: &'static Rule = match array_use.class {
         UseClass::DiffersOtherwise => &rules::UNEXPLAINED_USE_CHANGE,
         UseClass::StillOld => &rules::STALE_ARRAY_USE,
         UseClass::Argument => &rules::ARGUMENT_SHAPE_DIFFERS,
         UseClass::NotCompared => &rules::USE_NOT_COMPARED,
         UseClass::Follows => &rules::USE_FOLLOWS,
     };
-    let location = used.place.location();
-    let message = match used.class {
+    let location = array_use.place.location();
+    let message = match array_use.class {
         UseClass::Follows => format!("This use of '{}' matches the new layout", array.array),
-        _ => used.why.clone(),
+        _ => array_use.why.clone(),
     };
-    let spelt = |sentence: &str| speller.sentence(sentence, &location);
-    let mut finding = Finding::new(rule, location.clone(), spelt(&message));
-    finding.notes = used.notes.iter().cloned().map(Note::Remark).collect();
-    let blamed = used.subscripts.iter().map(|(place, label)| (place.location(), spelt(label)));
-    finding.marks = blamed.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
-    let class = used.class.name();
-    let unit = speller.identity(&used.unit, &location);
+    let respell = |sentence: &str| speller.sentence(sentence, &location);
+    let mut finding = Finding::new(rule, location.clone(), respell(&message));
+    finding.notes = array_use.notes.iter().cloned().map(Note::Remark).collect();
+    let blamed_subscripts =
+        array_use.subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
+    finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
+    let class = array_use.class.name();
+    let unit = speller.identity(&array_use.unit, &location);
     finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
     finding
 }
@@ -225,7 +227,9 @@ pub(super) fn changed_footprints(
     allowances: &mut Allowances,
 ) -> Vec<Finding> {
     let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
-    for change in comparison.footprints.changes.iter().flatten().filter(|one| !allowances.silence(&one.finding, None)) {
+    for change in
+        comparison.footprints.changes.iter().flatten().filter(|change| !allowances.silence(&change.finding, None))
+    {
         let location = &change.finding.location;
         groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
     }
@@ -264,6 +268,6 @@ pub fn closing(comparison: &ProgramComparison) -> String {
     match comparison.arrays.iter().filter(|array| array.is_harmless()).count() {
         0 => text,
         1 => format!("{text}\n1 array has a new declaration but the same layout (--verbose lists it)"),
-        several => format!("{text}\n{several} arrays have new declarations but the same layout (--verbose lists them)"),
+        count => format!("{text}\n{count} arrays have new declarations but the same layout (--verbose lists them)"),
     }
 }

@@ -38,59 +38,66 @@ pub struct Comments<'c> {
 impl Comments<'_> {
     /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
     /// was updated. `project` contains the recorded files.
-    pub fn out_of_date(&self, project: &Project, now: &Snapshot, comparison: &ProgramComparison) -> Vec<Finding> {
+    pub fn out_of_date(
+        &self,
+        project: &Project,
+        new_snapshot: &Snapshot,
+        comparison: &ProgramComparison,
+    ) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
         let outcomes = UseOutcomes::new(comparison);
-        let mut files = self.described(&session, &self.listed(now, comparison));
-        let own = files.len();
+        let mut files = self.described(&session, &self.listed(new_snapshot, comparison));
+        let listed_count = files.len();
         self.add_sharing(&mut files, &outcomes);
         let renewals = self.driver.install(|| renewals(&files, &outcomes));
-        let (made, not_made) = self.verified(&files, renewals);
-        let renewed: FxHashSet<(usize, usize)> = made.iter().flat_map(|renewal| &renewal.comments).copied().collect();
-        let mut found: Vec<Finding> = made.iter().flat_map(of_renewal).collect();
-        found.extend(not_made.iter().flat_map(vanishing));
-        let of_file = |&(number, file): &(usize, &FileComments)| {
+        let (verified_renewals, rejected_renewals) = self.verified(&files, renewals);
+        let renewed: FxHashSet<(usize, usize)> =
+            verified_renewals.iter().flat_map(|renewal| &renewal.comments).copied().collect();
+        let mut findings: Vec<Finding> = verified_renewals.iter().flat_map(of_renewal).collect();
+        findings.extend(rejected_renewals.iter().flat_map(vanishing));
+        let file_findings = |&(number, file): &(usize, &FileComments)| {
             let is_renewed = |comment: usize| renewed.contains(&(number, comment));
             expanded(&session, file, &outcomes, &is_renewed)
         };
-        let numbered: Vec<(usize, &FileComments)> = files[..own].iter().enumerate().collect();
-        found.extend(self.driver.map(&numbered, of_file).into_iter().flatten());
+        let numbered: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
+        findings.extend(self.driver.map(&numbered, file_findings).into_iter().flatten());
         // Report a comment once even if several files include it.
-        found.sort_by(|one, other| {
-            (&one.location, &one.message, inferred(one), one.fix.is_none()).cmp(&(
-                &other.location,
-                &other.message,
-                inferred(other),
-                other.fix.is_none(),
+        findings.sort_by(|left, right| {
+            (&left.location, &left.message, inferred(left), left.fix.is_none()).cmp(&(
+                &right.location,
+                &right.message,
+                inferred(right),
+                right.fix.is_none(),
             ))
         });
-        found.dedup_by(|one, other| {
-            (&one.location, &one.message, inferred(one)) == (&other.location, &other.message, inferred(other))
+        findings.dedup_by(|left, right| {
+            (&left.location, &left.message, inferred(left)) == (&right.location, &right.message, inferred(right))
         });
-        found
+        findings
     }
 
     /// Returns the files that contain an array use listed in the comparison.
-    fn listed(&self, now: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
+    fn listed(&self, new_snapshot: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-        let paths: FxHashSet<&PathBuf> = uses.map(|used| &*used.statement.path).collect();
+        let paths: FxHashSet<&PathBuf> = uses.map(|array_use| &*array_use.statement.path).collect();
         let is_listed =
             |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.place.path));
-        let names: FxHashSet<&str> = now.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
+        let names: FxHashSet<&str> =
+            new_snapshot.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
         let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));
         files.map(|file| file.path.clone()).collect()
     }
 
     /// Collects the comments of the given files, skipping unreadable files.
     fn described(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
-        let one = |path: &PathBuf| {
+        let file_comments = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;
             let comments = session.ask(|check, context| {
                 check.with_subject(&view, context, |input, solver| FileComments::new(input, solver))
             });
             Some(comments)
         };
-        self.driver.map(paths, one).into_iter().flatten().collect()
+        self.driver.map(paths, file_comments).into_iter().flatten().collect()
     }
 
     /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
@@ -111,8 +118,8 @@ impl Comments<'_> {
         let project = self.driver.project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
         let words = |path: &PathBuf| options.files.read(path).map(|bytes| Words::new(&bytes)).unwrap_or_default();
-        let there: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
-        let left: Vec<PathBuf> = paths.into_iter().filter(|path| !there.contains(path)).collect();
+        let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
+        let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
         let words = self.driver.map(&left, words);
         let mut left: Vec<(PathBuf, Words)> = left.into_iter().zip(words).collect();
         loop {
@@ -120,25 +127,25 @@ impl Comments<'_> {
             let regions = files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.names);
             let names: FxHashSet<&str> =
                 comments.chain(regions).filter(|id| id.file.is_none()).map(|id| id.name.as_str()).collect();
-            let (naming, others): (Vec<_>, Vec<_>) =
+            let (naming, remaining_files): (Vec<_>, Vec<_>) =
                 left.into_iter().partition(|(_, words)| names.iter().any(|name| words.hold(name)));
             if naming.is_empty() {
                 return;
             }
             let naming: Vec<PathBuf> = naming.into_iter().map(|(path, _)| path).collect();
             files.extend(self.described(&session, &naming));
-            left = others;
+            left = remaining_files;
         }
     }
 
     /// Splits the proposed updates of region variables into two lists. The first holds the updates after which all
     /// affected specifications hold, and the second holds the rest.
     fn verified(&self, files: &[FileComments], renewals: Vec<Renewal>) -> (Vec<Renewal>, Vec<Renewal>) {
-        let (possible, not_made): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
+        let (possible, impossible_renewals): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
             renewal.vanishing.is_empty() && renewal.texts.iter().all(|text| text.place.lines.is_some())
         });
         if possible.is_empty() {
-            return (possible, not_made);
+            return (possible, impossible_renewals);
         }
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
         for text in possible.iter().flat_map(|renewal| &renewal.texts) {
@@ -161,19 +168,19 @@ impl Comments<'_> {
         let paths = self.program.paths();
         let project = self.driver.project(&paths, &paths, options, OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
-        let concerned: FxHashSet<usize> =
+        let affected_files: FxHashSet<usize> =
             possible.iter().flat_map(|renewal| &renewal.comments).map(|(file, _)| *file).collect();
-        let paths: Vec<PathBuf> = concerned.iter().map(|&file| files[file].path.clone()).collect();
+        let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
         let after: FxHashMap<PathBuf, FileComments> =
             self.described(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
-        let holds = |(file, comment): &(usize, usize)| {
+        let comment_holds = |(file, comment): &(usize, usize)| {
             let after =
                 after.get(&files[*file].path).filter(|after| after.comments.len() == files[*file].comments.len());
             after.is_some_and(|after| after.comments[*comment].claims.iter().all(|claim| claim.holds))
         };
-        let (made, failed): (Vec<Renewal>, Vec<Renewal>) =
-            possible.into_iter().partition(|renewal| renewal.comments.iter().all(holds));
-        (made, not_made.into_iter().chain(failed).collect())
+        let (verified_renewals, failed): (Vec<Renewal>, Vec<Renewal>) =
+            possible.into_iter().partition(|renewal| renewal.comments.iter().all(comment_holds));
+        (verified_renewals, impossible_renewals.into_iter().chain(failed).collect())
     }
 }
 
@@ -185,7 +192,7 @@ const NOT_EDITABLE: &str =
 fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
     let is_editable = |text: &NewText| text.place.is_editable;
     let is_edited = renewal.texts.iter().all(is_editable);
-    let of_text = |text: &NewText| {
+    let finding_for = |text: &NewText| {
         let message = match &text.declared {
             Some(name) => format!(
                 "Region variable '{name}' is out of date: all the array uses that it describes have the new layout"
@@ -207,14 +214,14 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
         stale.notes.push(Note::Inferred(text.text.clone()));
         stale
     };
-    renewal.texts.iter().map(of_text).collect()
+    renewal.texts.iter().map(finding_for).collect()
 }
 
 /// Returns the findings for region variables that would have no constraint left after an update.
 fn vanishing(renewal: &Renewal) -> Vec<Finding> {
-    let stale = |(place, name): &(CommentPlace, String)| {
+    let stale = |(comment_place, name): &(CommentPlace, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
-        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, place.location.clone(), message);
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment_place.location.clone(), message);
         stale.remark("The fix keeps this declaration, but replaces each use of the variable with the inferred region");
         stale
     };
@@ -249,7 +256,7 @@ fn expanded(
 
 /// Returns whether a finding reports a mismatch between the code and its specification comment.
 fn is_about_code(finding: &Finding) -> bool {
-    let about = [
+    let mismatch_rules = [
         &rules::INVALID_DIMENSION,
         &rules::REGION_DIFFERS,
         &rules::OTHER_LOOP_VARIABLE,
@@ -259,7 +266,7 @@ fn is_about_code(finding: &Finding) -> bool {
         &rules::KIND_DIFFERS,
         &rules::NOT_SPECIFIABLE,
     ];
-    about.iter().any(|rule| rule.code == finding.rule.code)
+    mismatch_rules.iter().any(|rule| rule.code == finding.rule.code)
 }
 
 fn inferred(finding: &Finding) -> Vec<&str> {

@@ -49,13 +49,13 @@ impl Layout {
     /// Returns whether every subscript keeps its meaning.
     pub fn is_same(&self) -> bool {
         self.rank() == self.old_rank
-            && self.from.iter().enumerate().all(|(at, from)| *from == Some(at))
+            && self.from.iter().enumerate().all(|(dimension, from)| *from == Some(dimension))
             && self.shift.iter().chain(&self.grown).all(|&number| number == 0)
     }
 
     /// Returns whether the rank or the order of the dimensions changed.
     pub fn moves_dimensions(&self) -> bool {
-        self.rank() != self.old_rank || self.from.iter().enumerate().any(|(at, from)| *from != Some(at))
+        self.rank() != self.old_rank || self.from.iter().enumerate().any(|(dimension, from)| *from != Some(dimension))
     }
 
     /// Returns whether the indices of some dimension are higher or lower than before.
@@ -95,13 +95,14 @@ impl Layout {
         }
         words.extend(self.added().iter().map(|new| format!("dimension {} is new", new + 1)));
         words.extend(self.dropped().iter().map(|old| format!("dimension {} was removed", old + 1)));
-        let kept = self.kept();
-        let moved: Vec<&(usize, usize)> = kept.iter().filter(|(old, new)| old != new).collect();
-        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved.as_slice()) {
+        let retained_dimensions = self.kept();
+        let moved_dimensions: Vec<&(usize, usize)> =
+            retained_dimensions.iter().filter(|(old, new)| old != new).collect();
+        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved_dimensions.as_slice()) {
             words.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
-        } else if !kept.is_sorted() {
-            let moved = kept.iter().filter(|(old, new)| old != new);
-            words.extend(moved.map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)));
+        } else if !retained_dimensions.is_sorted() {
+            let moved_dimensions = retained_dimensions.iter().filter(|(old, new)| old != new);
+            words.extend(moved_dimensions.map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)));
         }
         for (new, &shift) in self.shift.iter().enumerate().filter(|(_, shift)| **shift != 0) {
             words.push(format!(
@@ -111,9 +112,9 @@ impl Layout {
                 shift.unsigned_abs()
             ));
         }
-        for (new, &grown) in self.grown.iter().enumerate().filter(|(_, grown)| **grown != 0) {
-            let word = if grown > 0 { "more" } else { "fewer" };
-            let number = grown.unsigned_abs();
+        for (new, &growth) in self.grown.iter().enumerate().filter(|(_, growth)| **growth != 0) {
+            let word = if growth > 0 { "more" } else { "fewer" };
+            let number = growth.unsigned_abs();
             words.push(format!("dimension {} has {number} {word} at its lower end (indices are unchanged)", new + 1));
         }
         words.join(", ")
@@ -127,39 +128,50 @@ fn direction(shift: i64) -> &'static str {
 /// Returns the most likely mapping between the old and new dimensions of an array. `votes` counts the uses that agree
 /// with a candidate mapping.
 pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
-    let mut ways = candidates(old.len(), new.len());
-    ways.push(by_extents(old, new));
-    let candidates = ways.into_iter().map(|from| {
-        let of = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
-            from.iter().enumerate().map(|(at, from)| from.map_or(0, |from| number(&old[from], &new[at]))).collect()
+    let mut mappings = candidates(old.len(), new.len());
+    mappings.push(by_extents(old, new));
+    let candidates = mappings.into_iter().map(|from| {
+        let per_dimension = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
+            from.iter()
+                .enumerate()
+                .map(|(dimension, from)| from.map_or(0, |from| number(&old[from], &new[dimension])))
+                .collect()
         };
-        Layout { shift: of(&shift), grown: of(&grown), from, old_rank: old.len(), is_known: true }
+        Layout { shift: per_dimension(&shift), grown: per_dimension(&grown), from, old_rank: old.len(), is_known: true }
     });
     let extents = |layout: &Layout| {
-        let same = |(at, from): (usize, &Option<usize>)| from.is_some_and(|from| has_same_extent(&old[from], &new[at]));
-        layout.from.iter().enumerate().filter(|pair| same((pair.0, pair.1))).count()
+        let keeps_extent = |(dimension, from): (usize, &Option<usize>)| {
+            from.is_some_and(|from| has_same_extent(&old[from], &new[dimension]))
+        };
+        layout.from.iter().enumerate().filter(|pair| keeps_extent((pair.0, pair.1))).count()
     };
     let disorder = |layout: &Layout| {
-        let kept: Vec<usize> = layout.from.iter().filter_map(|from| *from).collect();
-        let inversions: usize =
-            (0..kept.len()).map(|at| kept[at..].iter().filter(|&&later| later < kept[at]).count()).sum();
+        let old_dimensions: Vec<usize> = layout.from.iter().filter_map(|from| *from).collect();
+        let inversions: usize = (0..old_dimensions.len())
+            .map(|position| {
+                old_dimensions[position..]
+                    .iter()
+                    .filter(|&&later_dimension| later_dimension < old_dimensions[position])
+                    .count()
+            })
+            .sum();
         // In a tie, prefer the layout whose new dimension is the last.
-        let late: usize = layout.added().iter().map(|&new| layout.rank() - new).sum();
-        (inversions, late, layout.dropped().iter().map(|&old| layout.old_rank - old).sum::<usize>())
+        let distance_from_end: usize = layout.added().iter().map(|&new| layout.rank() - new).sum();
+        (inversions, distance_from_end, layout.dropped().iter().map(|&old| layout.old_rank - old).sum::<usize>())
     };
     let best = candidates.max_by_key(|layout| (extents(layout), votes(layout), std::cmp::Reverse(disorder(layout))));
     let unknown =
         || Layout { from: vec![None; new.len()], old_rank: old.len(), is_known: false, ..Layout::same(new.len()) };
     let mut best = best.unwrap_or_else(unknown);
     // Where the bounds are not written, they contradict nothing.
-    let may_be = |(at, from): (usize, &Option<usize>)| match from {
+    let is_plausible = |(dimension, from): (usize, &Option<usize>)| match from {
         Some(from) => {
-            let is_open = old[*from].upper().is_none() || new[at].upper().is_none();
-            is_open || has_same_extent(&old[*from], &new[at])
+            let is_open = old[*from].upper().is_none() || new[dimension].upper().is_none();
+            is_open || has_same_extent(&old[*from], &new[dimension])
         }
         None => true,
     };
-    let is_likely = best.from.iter().enumerate().all(may_be);
+    let is_likely = best.from.iter().enumerate().all(is_plausible);
     best.is_known &= old.len() == new.len() || is_likely || votes(&best) > 0;
     best
 }
@@ -167,26 +179,26 @@ pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes
 /// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
 /// the lower rank has a counterpart in the other version.
 fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
-    let kept = old.min(new);
+    let lower_rank = old.min(new);
     if old.max(new) <= EVERY_ORDER {
-        let mut found = Vec::new();
-        extend(&mut vec![None; new], 0, kept, old, true, &mut found);
-        return found;
+        let mut mappings = Vec::new();
+        extend(&mut vec![None; new], 0, lower_rank, old, true, &mut mappings);
+        return mappings;
     }
     let mut in_order = Vec::new();
-    extend(&mut vec![None; new], 0, kept, old, false, &mut in_order);
+    extend(&mut vec![None; new], 0, lower_rank, old, false, &mut in_order);
     // Swaps are tried only if the rank is unchanged.
-    let mut found = in_order.clone();
+    let mut mappings = in_order.clone();
     for first in 0..new {
         for second in first + 1..new {
             if let ([from], true) = (in_order.as_slice(), old == new) {
                 let mut exchanged = from.clone();
                 exchanged.swap(first, second);
-                found.push(exchanged);
+                mappings.push(exchanged);
             }
         }
     }
-    found
+    mappings
 }
 
 /// Maps each new dimension to the first old dimension with the same extent. The remaining dimensions are matched in
@@ -195,9 +207,9 @@ fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Optio
     let mut left: Vec<usize> = (0..old.len()).collect();
     let mut from: Vec<Option<usize>> = new
         .iter()
-        .map(|now| {
-            let at = left.iter().position(|&was| has_same_extent(&old[was], now))?;
-            Some(left.remove(at))
+        .map(|new_bounds| {
+            let position = left.iter().position(|&old_dimension| has_same_extent(&old[old_dimension], new_bounds))?;
+            Some(left.remove(position))
         })
         .collect();
     let mut left = left.into_iter();
@@ -205,42 +217,42 @@ fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Optio
     from
 }
 
-/// Appends to `found` every way to complete the mapping `from`, by placing `left` more old dimensions at positions from
-/// `at` onward.
+/// Appends to `mappings` every way to complete the mapping `from`, by placing `left` more old dimensions at positions from
+/// `position` onward.
 fn extend(
     from: &mut Vec<Option<usize>>,
-    at: usize,
+    position: usize,
     left: usize,
     old: usize,
     in_any_order: bool,
-    found: &mut Vec<Vec<Option<usize>>>,
+    mappings: &mut Vec<Vec<Option<usize>>>,
 ) {
     // The number of mappings grows factorially with the rank.
     const MAX_COUNT: usize = 4096;
-    if limits::reached!(MAX_COUNT, found.len() >= MAX_COUNT) || from.len() - at < left {
+    if limits::reached!(MAX_COUNT, mappings.len() >= MAX_COUNT) || from.len() - position < left {
         return;
     }
-    if at == from.len() {
-        found.push(from.clone());
+    if position == from.len() {
+        mappings.push(from.clone());
         return;
     }
-    let before: Vec<usize> = from[..at].iter().filter_map(|from| *from).collect();
-    for one in 0..old {
-        let is_next = in_any_order || before.last().is_none_or(|&last| last < one);
-        if left > 0 && is_next && !before.contains(&one) {
-            from[at] = Some(one);
-            extend(from, at + 1, left - 1, old, in_any_order, found);
+    let before: Vec<usize> = from[..position].iter().filter_map(|from| *from).collect();
+    for old_dimension in 0..old {
+        let is_next = in_any_order || before.last().is_none_or(|&last| last < old_dimension);
+        if left > 0 && is_next && !before.contains(&old_dimension) {
+            from[position] = Some(old_dimension);
+            extend(from, position + 1, left - 1, old, in_any_order, mappings);
         }
     }
-    from[at] = None;
-    extend(from, at + 1, left, old, in_any_order, found);
+    from[position] = None;
+    extend(from, position + 1, left, old, in_any_order, mappings);
 }
 
 /// Returns the amount by which the indices of a dimension increased, such as -1 for a change from `1:n` to `0:n-1`.
 pub(super) fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
-        (Some(before), Some(now)) if now.distance_from(before) != Some(lower) => 0,
+        (Some(before), Some(new_upper)) if new_upper.distance_from(before) != Some(lower) => 0,
         (Some(_), None) | (None, Some(_)) => 0,
         _ => lower,
     }
@@ -250,7 +262,7 @@ pub(super) fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 /// The upper bound must be unchanged.
 fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
-        (Some(before), Some(now), Some(lower)) if before == now => lower.saturating_neg(),
+        (Some(before), Some(new_upper), Some(lower)) if before == new_upper => lower.saturating_neg(),
         _ => 0,
     }
 }
@@ -258,9 +270,9 @@ fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 /// Returns whether two dimensions have the same extent, judging by the text of their bounds.
 pub(super) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     match (old.upper(), new.upper()) {
-        (Some(before), Some(now)) => {
+        (Some(before), Some(new_upper)) => {
             let before = extent(&old.lower(), before);
-            before.is_some() && before == extent(&new.lower(), now)
+            before.is_some() && before == extent(&new.lower(), new_upper)
         }
         _ => false,
     }

@@ -60,28 +60,31 @@ impl UnitMatching<'_> {
     fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
             let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
-            for (at, unit) in units.iter().enumerate().filter(|(at, _)| free[*at]) {
-                by_key.entry(key(unit)).or_default().push(at);
+            for (index, unit) in units.iter().enumerate().filter(|(index, _)| free[*index]) {
+                by_key.entry(key(unit)).or_default().push(index);
             }
             by_key
         };
-        let olds = by_key(self.old, &self.old_free);
-        let news = by_key(self.new, &self.new_free);
-        for (key, olds) in olds {
-            let Some(news) = news.get(&key).filter(|news| news.len() == olds.len()) else { continue };
-            olds.iter().zip(news).for_each(|(&old, &new)| self.pair(old, new));
+        let old_by_key = by_key(self.old, &self.old_free);
+        let new_by_key = by_key(self.new, &self.new_free);
+        for (key, old_indices) in old_by_key {
+            let Some(new_indices) = new_by_key.get(&key).filter(|new_indices| new_indices.len() == old_indices.len())
+            else {
+                continue;
+            };
+            old_indices.iter().zip(new_indices).for_each(|(&old, &new)| self.pair(old, new));
         }
     }
 
     /// Pairs the program units that were renamed, which are recognised by sharing most of their statements. The most
     /// similar units are paired first.
     fn by_contents(&mut self) {
-        let mut with: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
-        for (at, unit) in self.new.iter().enumerate().filter(|(at, _)| self.new_free[*at]) {
+        let mut units_by_hash: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
+        for (index, unit) in self.new.iter().enumerate().filter(|(index, _)| self.new_free[*index]) {
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
-                let units = with.entry(statement.hash).or_default();
-                if units.last() != Some(&at) {
-                    units.push(at);
+                let units = units_by_hash.entry(statement.hash).or_default();
+                if units.last() != Some(&index) {
+                    units.push(index);
                 }
             }
         }
@@ -90,28 +93,29 @@ impl UnitMatching<'_> {
             units.iter().map(|unit| plain_name(&unit.name).to_owned()).collect()
         };
         let (old_names, new_names) = (names(self.old), names(self.new));
-        let may_be = |old: &UnitSnapshot, new: &UnitSnapshot| {
+        let may_be_renamed = |old: &UnitSnapshot, new: &UnitSnapshot| {
             let (old, new) = (plain_name(&old.name), plain_name(&new.name));
             old == new || !(new_names.contains(old) || old_names.contains(new))
         };
         let mut candidates = Vec::new();
-        for (old, unit) in self.old.iter().enumerate().filter(|(at, _)| self.old_free[*at]) {
+        for (old, unit) in self.old.iter().enumerate().filter(|(index, _)| self.old_free[*index]) {
             let mut shared: FxHashMap<usize, usize> = FxHashMap::default();
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
                 // A statement that occurs in many units does not help to distinguish them.
-                let units = with.get(&statement.hash).filter(|units| units.len() < 64);
+                let units = units_by_hash.get(&statement.hash).filter(|units| units.len() < 64);
                 units.into_iter().flatten().for_each(|&new| *shared.entry(new).or_default() += 1);
             }
             let size =
                 |unit: &UnitSnapshot| unit.statements.iter().filter(|statement| !statement.uses.is_empty()).count();
             for (new, count) in shared.into_iter().filter(|(new, _)| self.new[*new].kind == unit.kind) {
                 let share = count as f64 / size(unit).max(size(&self.new[new])) as f64;
-                if share >= LEAST_SHARED && may_be(unit, &self.new[new]) && has_arrays_of(unit, &self.new[new]) {
+                if share >= LEAST_SHARED && may_be_renamed(unit, &self.new[new]) && has_arrays_of(unit, &self.new[new])
+                {
                     candidates.push((share, old, new));
                 }
             }
         }
-        candidates.sort_by(|one, other| other.0.total_cmp(&one.0).then((one.1, one.2).cmp(&(other.1, other.2))));
+        candidates.sort_by(|left, right| right.0.total_cmp(&left.0).then((left.1, left.2).cmp(&(right.1, right.2))));
         for (_, old, new) in candidates {
             if self.old_free[old] && self.new_free[new] {
                 self.pair(old, new);
@@ -168,8 +172,8 @@ pub(super) fn statements(
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
     matching.pair_left(|statement, _| statement.hash);
     matching.pair_left(|statement, names| {
-        let arrays: Vec<&str> = statement.uses.iter().map(|used| own_name(&used.array)).collect();
-        let loops: Vec<&Arc<str>> = statement.loops.iter().map(|one| &one.variable).collect();
+        let arrays: Vec<&str> = statement.uses.iter().map(|array_use| own_name(&array_use.array)).collect();
+        let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
         (renamed(&statement.head, names), arrays.join(","), loops)
     });
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
@@ -179,23 +183,25 @@ pub(super) fn statements(
 impl<'s> StatementMatching<'s> {
     /// Pairs the statements in two unmatched ranges by their keys at `level`, and then pairs the rest at the less
     /// strict levels.
-    fn align(&mut self, level: AlignmentLevel, olds: Range<usize>, news: Range<usize>) {
+    fn align(&mut self, level: AlignmentLevel, old_range: Range<usize>, new_range: Range<usize>) {
         let no_names = FxHashMap::default();
-        let keys =
-            |all: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &FxHashMap<String, String>| {
-                let key = |at: usize| match level {
-                    AlignmentLevel::Token => tokens[at],
-                    AlignmentLevel::Text => all[at].hash,
-                    AlignmentLevel::Head => fnv1a(renamed(&all[at].head, names).as_bytes()) as u64,
-                };
-                range.clone().map(key).collect::<Vec<u64>>()
+        let keys = |statements: &[StatementSnapshot],
+                    tokens: &[u64],
+                    range: &Range<usize>,
+                    names: &FxHashMap<String, String>| {
+            let key = |index: usize| match level {
+                AlignmentLevel::Token => tokens[index],
+                AlignmentLevel::Text => statements[index].hash,
+                AlignmentLevel::Head => fnv1a(renamed(&statements[index].head, names).as_bytes()) as u64,
             };
-        let old = keys(self.old, self.tokens.0, &olds, self.names);
-        let new = keys(self.new, self.tokens.1, &news, &no_names);
+            range.clone().map(key).collect::<Vec<u64>>()
+        };
+        let old = keys(self.old, self.tokens.0, &old_range, self.names);
+        let new = keys(self.new, self.tokens.1, &new_range, &no_names);
         let algorithm = if level == AlignmentLevel::Head { Algorithm::Myers } else { Algorithm::Patience };
         for op in differences(algorithm, &old, &new) {
-            let in_olds = olds.start + op.old_range().start..olds.start + op.old_range().end;
-            let in_news = news.start + op.new_range().start..news.start + op.new_range().end;
+            let in_olds = old_range.start + op.old_range().start..old_range.start + op.old_range().end;
+            let in_news = new_range.start + op.new_range().start..new_range.start + op.new_range().end;
             match (op, level) {
                 (DiffOp::Equal { .. }, _) => {
                     for (old, new) in in_olds.zip(in_news) {
@@ -222,8 +228,8 @@ impl<'s> StatementMatching<'s> {
     /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
     fn pair_left<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
         let mut by_key: FxHashMap<K, VecDeque<usize>> = FxHashMap::default();
-        for &at in &self.old_left {
-            by_key.entry(key(&self.old[at], self.names)).or_default().push_back(at);
+        for &old_index in &self.old_left {
+            by_key.entry(key(&self.old[old_index], self.names)).or_default().push_back(old_index);
         }
         let (no_names, before) = (FxHashMap::default(), self.pairs.len());
         for new in std::mem::take(&mut self.new_left) {
@@ -233,7 +239,7 @@ impl<'s> StatementMatching<'s> {
             }
         }
         let paired: FxHashSet<usize> = self.pairs[before..].iter().map(|&(old, _)| old).collect();
-        self.old_left.retain(|at| !paired.contains(at));
+        self.old_left.retain(|old_index| !paired.contains(old_index));
     }
 }
 
@@ -243,9 +249,11 @@ pub(super) fn uses(
     new: &StatementSnapshot,
     new_name: &dyn Fn(&str) -> String,
 ) -> Vec<(usize, usize)> {
-    let olds: Vec<_> = old.uses.iter().map(|used| (new_name(&used.array), kind_group(&used.role))).collect();
-    let news: Vec<_> = new.uses.iter().map(|used| (used.array.to_string(), kind_group(&used.role))).collect();
-    let ops = differences(Algorithm::Myers, &olds, &news);
+    let old_keys: Vec<_> =
+        old.uses.iter().map(|array_use| (new_name(&array_use.array), kind_group(&array_use.role))).collect();
+    let new_keys: Vec<_> =
+        new.uses.iter().map(|array_use| (array_use.array.to_string(), kind_group(&array_use.role))).collect();
+    let ops = differences(Algorithm::Myers, &old_keys, &new_keys);
     let equal = ops.into_iter().filter(|op| matches!(op, DiffOp::Equal { .. }));
     equal.flat_map(|op| op.old_range().zip(op.new_range())).collect()
 }
@@ -256,6 +264,6 @@ fn kind_group(role: &UseKind) -> UseKind {
     match role {
         UseKind::Argument(..) | UseKind::InputOutput => UseKind::Read,
         UseKind::Inquiry(..) => UseKind::Inquiry("".into(), 0),
-        other => other.clone(),
+        other_kind => other_kind.clone(),
     }
 }

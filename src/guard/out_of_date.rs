@@ -62,14 +62,14 @@ impl<'c> UseOutcomes<'c> {
         let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
         for array in &comparison.arrays {
             let shift = array.layout.shift.iter().any(|&shift| shift != 0);
-            for used in &array.uses {
+            for array_use in &array.uses {
                 let outcome = outcomes
                     .statements
-                    .entry(position(&used.statement.location()))
+                    .entry(position(&array_use.statement.location()))
                     .or_insert(StatementOutcome { follow: true, shift: false });
-                outcome.follow &= used.class == UseClass::Follows;
+                outcome.follow &= array_use.class == UseClass::Follows;
                 outcome.shift |= shift;
-                outcomes.references.insert(position(&used.place.location()), &array.layout);
+                outcomes.references.insert(position(&array_use.place.location()), &array.layout);
             }
         }
         outcomes
@@ -107,52 +107,57 @@ impl<'c> UseOutcomes<'c> {
 /// Returns whether a specification comment would match the reads if the array's dimensions had not changed. Only the
 /// dimensions that exist in both versions are compared.
 fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, shift: bool) -> bool {
-    let said = &comment.specification;
-    let is_of_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
+    let specification = &comment.specification;
+    let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
     let keeps_dimensions = layout.added().is_empty() && layout.dropped().is_empty();
     // Adding or removing a dimension can change whether two reads are equal.
-    if !is_of_rank || (keeps_dimensions && said.read_once != read.read_once) {
+    if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
         return false;
     }
     let Some(meaning) = comment.meaning.as_ref().map(Unf::<Interval>::to_index) else { return false };
-    let is_beyond =
-        |scheme: &Scheme<IntegerSet>| scheme.components.iter().skip(layout.old_rank).any(|one| !one.is_every());
+    let is_beyond = |scheme: &Scheme<IntegerSet>| {
+        scheme.components.iter().skip(layout.old_rank).any(|component| !component.is_every())
+    };
     if meaning.schemes().iter().any(is_beyond) {
         return false;
     }
-    let kept = layout.kept();
-    let old: Vec<(usize, i64)> = kept.iter().map(|&(old, _)| (old, 0)).collect();
-    let new: Vec<(usize, i64)> = kept.iter().map(|&(_, new)| (new, 0)).collect();
+    let retained_dimensions = layout.kept();
+    let old: Vec<(usize, i64)> = retained_dimensions.iter().map(|&(old, _)| (old, 0)).collect();
+    let new: Vec<(usize, i64)> = retained_dimensions.iter().map(|&(_, new)| (new, 0)).collect();
     let reads = Unf::new(layout.rank(), read.offsets.iter().map(scheme)).to_index();
     let (Some(mut claimed), Some(code)) = (in_dimensions(&meaning, &old), in_dimensions(&reads, &new)) else {
         return false;
     };
     if shift {
         // A bound cannot be shifted, because it depends on the origin.
-        if said.approximation != Approximation::Exact {
+        if specification.approximation != Approximation::Exact {
             return true;
         }
         // The lowest offsets give the shift between the code and the claim.
-        let by =
-            |at: usize| lowest(&code, at).zip(lowest(&claimed, at)).map_or(0, |(now, was)| now.saturating_sub(was));
-        let moves: Vec<(usize, i64)> = (0..kept.len()).map(|at| (at, by(at))).collect();
-        let Some(moved) = in_dimensions(&claimed, &moves) else { return false };
-        claimed = moved;
+        let shift_in = |dimension: usize| {
+            lowest(&code, dimension)
+                .zip(lowest(&claimed, dimension))
+                .map_or(0, |(code_offset, claimed_offset)| code_offset.saturating_sub(claimed_offset))
+        };
+        let moves: Vec<(usize, i64)> =
+            (0..retained_dimensions.len()).map(|dimension| (dimension, shift_in(dimension))).collect();
+        let Some(shifted_claim) = in_dimensions(&claimed, &moves) else { return false };
+        claimed = shifted_claim;
     }
-    let is_inside = |one: &Unf<IntegerSet>, other: &Unf<IntegerSet>| {
-        one.uncovered(other, &mut Budget::new(STEPS)).map_or(true, |outside| outside.is_none())
+    let is_inside = |inner: &Unf<IntegerSet>, outer: &Unf<IntegerSet>| {
+        inner.uncovered(outer, &mut Budget::new(STEPS)).map_or(true, |uncovered_point| uncovered_point.is_none())
     };
-    let is_lower = said.approximation == Approximation::AtMost || is_inside(&claimed, &code);
-    let is_upper = said.approximation == Approximation::AtLeast || is_inside(&code, &claimed);
+    let is_lower = specification.approximation == Approximation::AtMost || is_inside(&claimed, &code);
+    let is_upper = specification.approximation == Approximation::AtLeast || is_inside(&code, &claimed);
     is_lower && is_upper
 }
 
 /// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension
 /// unconstrained.
 fn lowest(region: &Unf<IntegerSet>, dimension: usize) -> Option<i64> {
-    let of_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
+    let lowest_in_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
         Component::Within(set) => set.ranges().first().map(|range| range.0),
         Component::Every => None,
     };
-    region.schemes().iter().filter_map(of_scheme).min()
+    region.schemes().iter().filter_map(lowest_in_scheme).min()
 }

@@ -23,7 +23,7 @@ use camfort_stencil::infer::Inference;
 /// contains the file's inferred specifications.
 pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
     let recorder = FileRecorder::new(tree, resolved);
-    let of_unit = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
+    let empty_snapshot = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
         name: tree.unit_path(id),
         kind: unit.kind,
         file: file.to_owned(),
@@ -34,7 +34,7 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
         footprints: None,
         bound_dummies: Vec::new(),
     };
-    let mut units: IndexVec<UnitId, UnitSnapshot> = tree.units.iter_enumerated().map(of_unit).collect();
+    let mut units: IndexVec<UnitId, UnitSnapshot> = tree.units.iter_enumerated().map(empty_snapshot).collect();
     let mut inferred = inference.computations.iter().peekable();
     for id in tree.statements.indices() {
         let mut computation = None;
@@ -116,8 +116,8 @@ impl<'t> FileRecorder<'t> {
     /// Returns the source location of a span.
     pub(super) fn place(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
-        let at = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
-        Provenance { path: Arc::clone(&self.paths[at].1), start, end }
+        let path_index = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
+        Provenance { path: Arc::clone(&self.paths[path_index].1), start, end }
     }
 
     pub(super) fn text(&self, name: Name) -> &str {
@@ -136,8 +136,8 @@ impl<'t> FileRecorder<'t> {
         }
         let mut scope = Some(symbol.scope);
         let mut block = String::new();
-        while let Some(at) = scope {
-            match self.resolved.scope_kind(at) {
+        while let Some(current_scope) = scope {
+            match self.resolved.scope_kind(current_scope) {
                 ScopeKind::Unit(unit) => {
                     return match self.blocks.get(&(unit, symbol.name)) {
                         Some(block) => format!("/{block}/{name}"),
@@ -147,7 +147,7 @@ impl<'t> FileRecorder<'t> {
                 ScopeKind::Block(construct) => block = format!("::block {}{block}", self.number_of_block(construct)),
                 ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
             }
-            scope = self.resolved.parent_scope(at);
+            scope = self.resolved.parent_scope(current_scope);
         }
         name.to_owned()
     }
@@ -155,11 +155,11 @@ impl<'t> FileRecorder<'t> {
     /// Returns the name of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
     /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
-        let of = &self.tree.units[unit];
-        if of.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
+        let program_unit = &self.tree.units[unit];
+        if program_unit.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
             return self.tree.unit_path(unit);
         }
-        let module = of.parent.and_then(|host| {
+        let module = program_unit.parent.and_then(|host| {
             let Some(StatementKind::Submodule { ancestor, .. }) = self.tree.opening(host) else {
                 return self.tree.module_name(host);
             };
@@ -173,7 +173,7 @@ impl<'t> FileRecorder<'t> {
     fn number_of_block(&self, construct: ConstructId) -> usize {
         let unit = self.tree.constructs[construct].unit;
         let before = &self.tree.constructs[..=construct];
-        before.iter().filter(|one| one.kind == ConstructKind::Block && one.unit == unit).count()
+        before.iter().filter(|candidate| candidate.kind == ConstructKind::Block && candidate.unit == unit).count()
     }
 
     fn type_text(&self, type_: SymbolType) -> String {
@@ -212,7 +212,7 @@ impl<'t> FileRecorder<'t> {
             .map(|dimension| SymbolicSubscript::of_dimension(dimension, &|bound| sum_of(bound, names)))
             .collect();
         let bounds = self.subscripts.get(bounds);
-        let place = self.place(entity.span);
+        let provenance = self.place(entity.span);
         let scope = self.resolved.scope_of(id);
         if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
             let header = *self.tree.constructs[construct].headers.first()?;
@@ -233,25 +233,25 @@ impl<'t> FileRecorder<'t> {
                 type_: self.texts.get(""),
                 kind: self.texts.get(kind),
                 bounds,
-                place,
+                place: provenance,
             });
         }
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
         let (type_, kind) = (self.texts.get(type_), self.texts.get(kind_of(symbol, shape)));
-        Some(ArrayDeclaration { array: self.array(symbol_id), type_, kind, bounds, place })
+        Some(ArrayDeclaration { array: self.array(symbol_id), type_, kind, bounds, place: provenance })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
     fn depth(&self, id: StatementId) -> u32 {
         let mut depth = 0;
-        let mut at = self.tree.construct_of[id];
-        while let Some(construct) = at {
+        let mut enclosing_construct = self.tree.construct_of[id];
+        while let Some(construct) = enclosing_construct {
             let construct = &self.tree.constructs[construct];
-            let opens = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);
-            depth += u32::from(opens && construct.headers.first() != Some(&id));
-            at = construct.parent;
+            let is_loop = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);
+            depth += u32::from(is_loop && construct.headers.first() != Some(&id));
+            enclosing_construct = construct.parent;
         }
         depth
     }
@@ -293,14 +293,14 @@ impl<'t> FileRecorder<'t> {
             let before = disjoint.partition_point(|span| span.start <= origin);
             before.checked_sub(1).is_some_and(|last| origin < disjoint[last].end)
         };
-        let mut kept = Vec::new();
+        let mut unmasked_text = Vec::new();
         let (from, to) = (logical.start as usize, logical.end as usize);
         for (&byte, &origin) in source.cooked[from..to].iter().zip(&source.origins[from..to]) {
             if !is_masked(origin) {
-                kept.push(byte);
+                unmasked_text.push(byte);
             }
         }
-        kept
+        unmasked_text
     }
 }
 

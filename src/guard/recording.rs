@@ -61,8 +61,8 @@ impl Analysis for Guard {
         Guard { options, drafts: DraftCache::default() }
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-        summarise(view, others)
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> RecordedFile {
@@ -80,10 +80,10 @@ impl Analysis for Guard {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
         let mut merged = analyse(view);
-        for further in builds(view)[1..].iter().map(analyse) {
-            add_configuration(&mut merged.units, further.units);
-            merged.spellings.extend(further.spellings);
-            merged.allowances.join(further.allowances);
+        for configuration in builds(view)[1..].iter().map(analyse) {
+            add_configuration(&mut merged.units, configuration.units);
+            merged.spellings.extend(configuration.spellings);
+            merged.allowances.join(configuration.allowances);
         }
         merged
     }
@@ -161,9 +161,9 @@ impl ProgramRecorder<'_> {
             files,
             |file| &file.path,
             record,
-            |file, of_file| {
+            |file, result| {
                 (self.progress)(1);
-                match of_file {
+                match result {
                     Ok((RecordedFile { units, spellings, allowances }, coverage)) => {
                         recorded.coverage.add(&coverage);
                         all_spellings.extend(spellings);
@@ -175,19 +175,19 @@ impl ProgramRecorder<'_> {
                 ControlFlow::<()>::Continue(())
             },
         );
-        recorded.snapshot.units.sort_by(|one, other| key(one).cmp(&key(other)));
+        recorded.snapshot.units.sort_by(|left, right| key(left).cmp(&key(right)));
         recorded.spellings = ProgramSpellings::new(all_spellings);
         (recorded, project)
     }
 
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn sides(&mut self, Versions { before, now }: &Versions) -> Sides {
-        let (concern_of, of_changed) = self.concerns(before, now);
+        let (concern_of, changed_words) = self.concerns(before, now);
         let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
         let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
             units.iter_mut().for_each(|unit| unit.bound_dummies = footprint::bound_dummies(unit));
             if concern(file) == Concern::Mentions {
-                keep_concerned(units, &of_changed);
+                keep_concerned(units, &changed_words);
             } else {
                 footprint::record(view, units);
             }
@@ -214,23 +214,23 @@ impl ProgramRecorder<'_> {
 
     /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
     /// occur in the changed files.
-    fn concerns(&mut self, before: &Program, now: &Program) -> (FxHashMap<String, Concern>, Words) {
+    fn concerns(&mut self, before: &Program, new_program: &Program) -> (FxHashMap<String, Concern>, Words) {
         let old_by_name: FxHashMap<&String, usize> =
-            before.files.iter().enumerate().map(|(at, file)| (&file.name, at)).collect();
+            before.files.iter().enumerate().map(|(index, file)| (&file.name, index)).collect();
         // An unreadable file counts as changed, and is reported when it is recorded.
         let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
         let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| Words::new(&bytes)).unwrap_or_default();
-        let look = |file: &SourceFile| {
-            let bytes = read(now, file);
-            let old = old_by_name.get(&file.name).map(|&at| &before.files[at]);
-            let is_same = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| before.is_same_file(old, bytes));
-            (is_same, words_of(bytes))
+        let scan_file = |file: &SourceFile| {
+            let bytes = read(new_program, file);
+            let old = old_by_name.get(&file.name).map(|&index| &before.files[index]);
+            let is_unchanged = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| before.is_same_file(old, bytes));
+            (is_unchanged, words_of(bytes))
         };
-        let looked: Vec<(bool, Words)> = self.driver.map(&now.files, look);
-        (self.progress)(now.files.len());
+        let scanned_files: Vec<(bool, Words)> = self.driver.map(&new_program.files, scan_file);
+        (self.progress)(new_program.files.len());
         let (mut unchanged, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
-        for (file, (is_same, words)) in now.files.iter().zip(looked) {
-            match is_same {
+        for (file, (is_unchanged, words)) in new_program.files.iter().zip(scanned_files) {
+            match is_unchanged {
                 true => {
                     unchanged.push(file);
                     unchanged_words.push(words);
@@ -243,14 +243,15 @@ impl ProgramRecorder<'_> {
             before.files.iter().filter(|file| !unchanged_names.contains(file.name.as_str())).collect();
         changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(before, file))));
         (self.progress)(before.files.len());
-        let includes = before.changed_includes(now);
-        let of_changed = Words::joined(changed_words);
-        let of_unchanged = concerns(&of_changed, &unchanged_words).into_iter().zip(&unchanged_words);
-        let of_unchanged = of_unchanged.map(|(concern, words)| match includes.iter().any(|name| words.hold(name)) {
-            true => Concern::Compared,
-            false => concern,
-        });
-        (unchanged.iter().map(|file| file.name.clone()).zip(of_unchanged).collect(), of_changed)
+        let includes = before.changed_includes(new_program);
+        let all_changed_words = Words::joined(changed_words);
+        let word_concerns = concerns(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
+        let unchanged_concerns =
+            word_concerns.map(|(concern, words)| match includes.iter().any(|name| words.hold(name)) {
+                true => Concern::Compared,
+                false => concern,
+            });
+        (unchanged.iter().map(|file| file.name.clone()).zip(unchanged_concerns).collect(), all_changed_words)
     }
 }
 
@@ -267,10 +268,10 @@ fn by_key(snapshot: &Snapshot) -> FxHashMap<UnitKey<'_>, &UnitSnapshot> {
 
 /// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
 /// of the memory.
-fn share_statements(unit: &mut UnitSnapshot, now: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
-    if let Some(now) = now.get(&key(unit))
-        && now.statements == unit.statements
+fn share_statements(unit: &mut UnitSnapshot, new_units: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
+    if let Some(new_unit) = new_units.get(&key(unit))
+        && new_unit.statements == unit.statements
     {
-        unit.statements = Arc::clone(&now.statements);
+        unit.statements = Arc::clone(&new_unit.statements);
     }
 }

@@ -31,7 +31,7 @@ impl Specified {
 
 /// Parses the stencil specifications of the array `name`, which has the given rank.
 pub(super) fn specified(specifications: &[String], name: &str, rank: usize) -> Option<Specified> {
-    let mut found = Specified { read_once: false, regions: Vec::new(), text: String::new() };
+    let mut combined_specification = Specified { read_once: false, regions: Vec::new(), text: String::new() };
     for text in specifications {
         let Ok(parsed) = parse(text.as_bytes()) else { continue };
         let SpecificationLine::Specification(specification) = parsed.line else { continue };
@@ -40,14 +40,14 @@ pub(super) fn specified(specifications: &[String], name: &str, rank: usize) -> O
         }
         let meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
         let Ok(meaning) = denote(&specification.region, rank, &meanings) else { continue };
-        match found.regions.is_empty() {
-            true => found.read_once = specification.read_once,
-            false => found.text += " and ",
+        match combined_specification.regions.is_empty() {
+            true => combined_specification.read_once = specification.read_once,
+            false => combined_specification.text += " and ",
         }
-        found.text += &without_names(&specification);
-        found.regions.push((specification.approximation, on_paper(&meaning.union).to_index()));
+        combined_specification.text += &without_names(&specification);
+        combined_specification.regions.push((specification.approximation, on_paper(&meaning.union).to_index()));
     }
-    (!found.regions.is_empty()).then_some(found)
+    (!combined_specification.regions.is_empty()).then_some(combined_specification)
 }
 
 fn without_names(specification: &Specification) -> String {
@@ -59,7 +59,7 @@ fn without_names(specification: &Specification) -> String {
 /// are shifted, or `None` if that cannot be decided. `shift[d]` is added to the offsets in dimension `d` of the changed
 /// array. In a dimension that was added, `new` must be `pointed` or unconstrained.
 pub(super) fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
-    let is_exact = |one: &Specified| matches!(one.regions.as_slice(), [(Approximation::Exact, _)]);
+    let is_exact = |specification: &Specified| matches!(specification.regions.as_slice(), [(Approximation::Exact, _)]);
     // A bound is the nearest expressible set, which depends on the position of the origin.
     if shift.iter().any(|&shift| shift != 0) && !(is_exact(old) && is_exact(new)) {
         return None;
@@ -67,28 +67,34 @@ pub(super) fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: 
     if old.read_once != new.read_once || old.regions.len() != new.regions.len() {
         return Some(false);
     }
-    let mut all = true;
-    for ((old_bound, before), (new_bound, now)) in old.regions.iter().zip(&new.regions) {
-        all &= old_bound == new_bound && is_transformed(before, now, layout, shift)?;
+    let mut is_consistent = true;
+    for ((old_bound, before), (new_bound, new_region)) in old.regions.iter().zip(&new.regions) {
+        is_consistent &= old_bound == new_bound && is_transformed(before, new_region, layout, shift)?;
     }
-    Some(all)
+    Some(is_consistent)
 }
 
-fn is_transformed(before: &Unf<IntegerSet>, now: &Unf<IntegerSet>, layout: &Layout, shift: &[i64]) -> Option<bool> {
+fn is_transformed(
+    before: &Unf<IntegerSet>,
+    new_region: &Unf<IntegerSet>,
+    layout: &Layout,
+    shift: &[i64],
+) -> Option<bool> {
     let zero = Component::Within(IntegerSet::single(0));
     for dimension in layout.added() {
-        let components = now.schemes().iter().map(|scheme| scheme.components.get(dimension));
+        let components = new_region.schemes().iter().map(|scheme| scheme.components.get(dimension));
         let components = components.collect::<Option<Vec<_>>>()?;
         let first = *components.first()?;
         if components.iter().any(|component| *component != first) || !(first.is_every() || *first == zero) {
             return Some(false);
         }
     }
-    let kept = layout.kept();
-    let moves = kept.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
+    let retained_dimensions = layout.kept();
+    let moves =
+        retained_dimensions.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
     let expected = in_dimensions(before, &moves)?;
-    let now = in_dimensions(now, &kept.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
-    expected.is_same_set(&now, &mut Budget::new(STEPS)).ok()
+    let actual = in_dimensions(new_region, &retained_dimensions.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
+    expected.is_same_set(&actual, &mut Budget::new(STEPS)).ok()
 }
 
 /// Projects a stencil region onto the dimensions in `moves`. Each entry of `moves` is a dimension and the shift of its
@@ -108,6 +114,6 @@ fn moved(component: &Component<IntegerSet>, shift: i64) -> Option<Component<Inte
             let ranges = set.ranges().iter().map(|(from, to)| (from.saturating_add(shift), to.saturating_add(shift)));
             Component::Within(IntegerSet::from_ranges(ranges)?)
         }
-        other => other.clone(),
+        unshifted_component => unshifted_component.clone(),
     })
 }

@@ -43,17 +43,18 @@ pub(super) fn suggest<'f>(
     findings: impl Iterator<Item = &'f mut Finding>,
 ) {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-    let repairs: FxHashMap<_, _> =
-        uses.filter_map(|used| used.repair.as_ref().map(|repair| (used.place.location(), repair))).collect();
+    let repairs: FxHashMap<_, _> = uses
+        .filter_map(|array_use| array_use.repair.as_ref().map(|repair| (array_use.place.location(), repair)))
+        .collect();
     let stale: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
     let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale.contains(path)).collect();
-    let of_file =
+    let file_replacements =
         |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
-    let found: Replacements = driver.map(&paths, of_file).into_iter().flatten().collect();
+    let all_replacements: Replacements = driver.map(&paths, file_replacements).into_iter().flatten().collect();
     for finding in
         findings.filter(|finding| *finding.rule == STALE_ARRAY_USE && repairs.contains_key(&finding.location))
     {
-        match found.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
+        match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
             Ok(suggestion) => finding.suggestions.push(suggestion),
             Err(obstacle) => finding.remark(format!("No automatic fix: {obstacle}")),
         }
@@ -61,19 +62,21 @@ pub(super) fn suggest<'f>(
 }
 
 fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
-    let mut found = Replacements::default();
+    let mut suggestions = Replacements::default();
     for view in builds(file) {
         let tree = view.tree();
-        for (id, statement) in tree.statements.iter_enumerated().filter(|(_, one)| view.texts().in_root(one.span)) {
+        for (id, statement) in
+            tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().in_root(statement.span))
+        {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
                     let location =
                         Location::from_span(view.texts(), Span::new(reference.parts[0].name.span.start, end_of(part)));
                     // An obstacle in any configuration prevails.
                     if let Some(&repair) = repairs.get(&location)
-                        && found.get(&location).is_none_or(Result::is_ok)
+                        && suggestions.get(&location).is_none_or(Result::is_ok)
                     {
-                        found.insert(
+                        suggestions.insert(
                             location,
                             repair.clone().and_then(|new| replacement(&view, id, &list.items, &new, speller)),
                         );
@@ -82,7 +85,7 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
             });
         }
     }
-    found
+    suggestions
 }
 
 /// Returns the replacement for the subscripts `old`. The text between them is preserved.
@@ -123,12 +126,13 @@ fn check_section(
     let rank = |expression| view.names().rank(tree, id, expression);
     let order = new.iter().map(|subscript| subscript.from);
     let spanned = order.clone().filter(|&from| old[from].expression().is_none_or(|index| rank(index) > Some(0)));
-    let is_own = |item: &Argument| old.first().is_some_and(|own| own.span == item.span);
+    let is_this_section =
+        |item: &Argument| old.first().is_some_and(|first_subscript| first_subscript.span == item.span);
     let is_fill = assignment_of(&tree.statements[id].kind)
-        .is_some_and(|(target, value, _)| rank(value) == Some(0) && target.arguments().any(is_own));
+        .is_some_and(|(target, value, _)| rank(value) == Some(0) && target.arguments().any(is_this_section));
     let is_masked = tree.is_masked(id)
-        || std::iter::successors(Some(&tree.statements[id]), |one| one.kind.action())
-            .any(|one| matches!(one.kind, StatementKind::Where { .. }));
+        || std::iter::successors(Some(&tree.statements[id]), |statement| statement.kind.action())
+            .any(|statement| matches!(statement.kind, StatementKind::Where { .. }));
     if matches!(kind, StatementKind::PointerAssignment { .. }) && !order.is_sorted() {
         Err("the pointer may need contiguous elements")
     } else if spanned.is_sorted() || is_fill && !is_masked || matches!(kind, StatementKind::Allocate { .. }) {

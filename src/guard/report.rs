@@ -57,11 +57,11 @@ pub struct ComparedUse {
 
 impl ComparedUse {
     /// Creates the report for a declaration that should have been updated but was not.
-    pub(super) fn of_declaration(declared: &ArrayDeclaration, unit: &str, why: String) -> Self {
+    pub(super) fn of_declaration(declared: &ArrayDeclaration, unit: &str, reason: String) -> Self {
         ComparedUse {
             class: UseClass::StillOld,
             unit: unit.to_owned(),
-            why,
+            why: reason,
             notes: Vec::new(),
             place: declared.place.clone(),
             subscripts: Vec::new(),
@@ -104,13 +104,13 @@ pub struct ArrayReport {
 impl ArrayReport {
     /// Returns the number of uses with the given verdict.
     pub fn count(&self, class: UseClass) -> usize {
-        self.uses.iter().filter(|used| used.class == class).count()
+        self.uses.iter().filter(|array_use| array_use.class == class).count()
     }
 
     /// Returns whether the array's declaration changed in a way that needs no further edits, because every subscript
     /// keeps its meaning.
     pub fn is_harmless(&self) -> bool {
-        !self.is_changed() && self.uses.iter().all(|used| used.class >= UseClass::NotCompared)
+        !self.is_changed() && self.uses.iter().all(|array_use| array_use.class >= UseClass::NotCompared)
     }
 
     /// Returns whether the uses of the array have to change.
@@ -119,8 +119,11 @@ impl ArrayReport {
     }
 
     /// Returns the report for the array of a use. If there is no report yet, creates one that records no change.
-    pub(super) fn of_use<'a>(arrays: &'a mut FxHashMap<String, ArrayReport>, used: &ArrayUse) -> &'a mut ArrayReport {
-        arrays.entry(used.array.to_string()).or_insert_with(|| ArrayReport::unknown(&used.array))
+    pub(super) fn of_use<'a>(
+        arrays: &'a mut FxHashMap<String, ArrayReport>,
+        array_use: &ArrayUse,
+    ) -> &'a mut ArrayReport {
+        arrays.entry(array_use.array.to_string()).or_insert_with(|| ArrayReport::unknown(&array_use.array))
     }
 
     /// Creates the report for an array whose declaration is unknown.
@@ -139,10 +142,12 @@ impl ArrayReport {
     /// Returns whether the array changed or has a faulty use.
     pub(super) fn is_reported(&self) -> bool {
         let declared = |declaration: &Option<ArrayDeclaration>| {
-            declaration.as_ref().map(|one| (list(Some(&one.bounds)), one.kind.clone(), one.type_.clone()))
+            declaration.as_ref().map(|declaration| {
+                (list(Some(&declaration.bounds)), declaration.kind.clone(), declaration.type_.clone())
+            })
         };
         self.is_changed()
             || declared(&self.before) != declared(&self.now)
-            || self.uses.iter().any(|used| used.class < UseClass::NotCompared)
+            || self.uses.iter().any(|array_use| array_use.class < UseClass::NotCompared)
     }
 }

@@ -143,12 +143,12 @@ impl<T: ?Sized> Default for Pool<T> {
 impl<T: ?Sized + Hash + Eq> Pool<T> {
     /// Returns the shared copy of a value.
     pub(super) fn get<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
-        let mut known = self.0.borrow_mut();
-        if let Some(shared) = known.get(value.borrow()) {
+        let mut pool = self.0.borrow_mut();
+        if let Some(shared) = pool.get(value.borrow()) {
             return Arc::clone(shared);
         }
         let shared = value.into();
-        known.insert(Arc::clone(&shared));
+        pool.insert(Arc::clone(&shared));
         shared
     }
 }

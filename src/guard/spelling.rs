@@ -52,12 +52,12 @@ struct SpellingCollector<'t> {
 impl<'t> Visitor<'t> for SpellingCollector<'t> {
     fn name(&mut self, identifier @ Identifier { name, span }: Identifier, _: Access) {
         let texts = &self.tree.source.texts;
-        let (file, written) = (texts.text_at(span.start), texts.bytes(span));
-        if self.latest.get(&(file.base, name)) == Some(&written) {
+        let (file, spelling) = (texts.text_at(span.start), texts.bytes(span));
+        if self.latest.get(&(file.base, name)) == Some(&spelling) {
             return;
         }
         if let Some(text) = self.tree.written_name(self.statement, identifier) {
-            self.latest.insert((file.base, name), written);
+            self.latest.insert((file.base, name), spelling);
             let path = self.paths.entry(file.base).or_insert_with(|| Arc::new(file.path.clone()));
             self.found.push(NameSpelling { text: text.into(), path: Arc::clone(path), from: texts.locate(span).1 });
         }
@@ -92,30 +92,32 @@ pub struct ProgramSpellings(Vec<NameSpelling>);
 
 impl ProgramSpellings {
     /// Combines the spellings of all files.
-    pub fn new(mut all: Vec<NameSpelling>) -> Self {
-        all.sort_by(|one, other| {
-            caseless_order(&one.text, &other.text).then_with(|| (&one.path, one.from).cmp(&(&other.path, other.from)))
+    pub fn new(mut spellings: Vec<NameSpelling>) -> Self {
+        spellings.sort_by(|left, right| {
+            caseless_order(&left.text, &right.text)
+                .then_with(|| (&left.path, left.from).cmp(&(&right.path, right.from)))
         });
-        all.dedup();
-        all.shrink_to_fit();
-        ProgramSpellings(all)
+        spellings.dedup();
+        spellings.shrink_to_fit();
+        ProgramSpellings(spellings)
     }
 
-    /// Returns the last spelling of `name` before the end of `place`. If there is none, returns a later spelling in the
+    /// Returns the last spelling of `name` before the end of `location`. If there is none, returns a later spelling in the
     /// same file, or else a spelling in another file.
-    fn nearest(&self, name: &str, place: &Location) -> Option<&str> {
-        let rest = &self.0[self.0.partition_point(|one| caseless_order(&one.text, name).is_lt())..];
-        let of_name = &rest[..rest.partition_point(|one| one.text.eq_ignore_ascii_case(name))];
-        let (above, below) =
-            of_name.split_at(of_name.partition_point(|one| (&*one.path, one.from) < (&place.path, place.end)));
-        let in_file = above.last().into_iter().chain(below.first()).find(|one| *one.path == place.path);
-        in_file.or(of_name.first()).map(|one| &*one.text)
+    fn nearest(&self, name: &str, location: &Location) -> Option<&str> {
+        let rest = &self.0[self.0.partition_point(|spelling| caseless_order(&spelling.text, name).is_lt())..];
+        let spellings = &rest[..rest.partition_point(|spelling| spelling.text.eq_ignore_ascii_case(name))];
+        let (above, below) = spellings.split_at(
+            spellings.partition_point(|spelling| (&*spelling.path, spelling.from) < (&location.path, location.end)),
+        );
+        let in_file = above.last().into_iter().chain(below.first()).find(|spelling| *spelling.path == location.path);
+        in_file.or(spellings.first()).map(|spelling| &*spelling.text)
     }
 }
 
-fn caseless_order(one: &str, other: &str) -> Ordering {
+fn caseless_order(left: &str, right: &str) -> Ordering {
     let lower = |byte: u8| byte.to_ascii_lowercase();
-    one.bytes().map(lower).cmp(other.bytes().map(lower))
+    left.bytes().map(lower).cmp(right.bytes().map(lower))
 }
 
 /// Restores the letter case of the names in a finding.
@@ -130,13 +132,13 @@ pub struct Speller<'s> {
 impl Speller<'_> {
     /// Restores the letter case of the names inside the quotes and parentheses of a sentence, using the spellings
     /// nearest to a location.
-    pub fn sentence(self, sentence: &str, place: &Location) -> String {
-        respelt(sentence, |name| self.now.nearest(name, place).or_else(|| self.before.nearest(name, place)))
+    pub fn sentence(self, sentence: &str, location: &Location) -> String {
+        respelt(sentence, |name| self.now.nearest(name, location).or_else(|| self.before.nearest(name, location)))
     }
 
     /// Restores the letter case of a qualified name such as `module::name`.
-    pub fn identity(self, identity: &str, place: &Location) -> String {
-        self.sentence(&format!("'{identity}'"), place).trim_matches('\'').to_owned()
+    pub fn identity(self, identity: &str, location: &Location) -> String {
+        self.sentence(&format!("'{identity}'"), location).trim_matches('\'').to_owned()
     }
 }
 
@@ -175,7 +177,7 @@ mod tests {
     #[test]
     fn only_names_are_spelt_as_in_the_source() {
         let spelling = |name: &str| {
-            ["U", "Nx", "USE", "Step", "MAIN", "D0"].into_iter().find(|spelt| spelt.eq_ignore_ascii_case(name))
+            ["U", "Nx", "USE", "Step", "MAIN", "D0"].into_iter().find(|candidate| candidate.eq_ignore_ascii_case(name))
         };
         assert_eq!(
             respelt("'u(nx,i)' can't be of use: 'step (step.f)::u' was (nx), as 'main program::u'", spelling),

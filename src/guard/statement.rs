@@ -26,21 +26,22 @@ pub(super) struct UnitLoops<'s> {
 impl<'s> UnitLoops<'s> {
     pub(super) fn new(unit: &'s UnitSnapshot) -> Self {
         let mut open: Vec<usize> = Vec::new();
-        let around = unit.statements.iter().enumerate().map(|(at, statement)| {
+        let enclosing_loops = unit.statements.iter().enumerate().map(|(position, statement)| {
             while open.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
-            let around = open.last().copied();
+            let enclosing_loop = open.last().copied();
             if !statement.loops.is_empty() {
-                open.push(at);
+                open.push(position);
             }
-            around
+            enclosing_loop
         });
-        let around = around.collect();
-        UnitLoops { unit, around }
+        let enclosing_loops = enclosing_loops.collect();
+        UnitLoops { unit, around: enclosing_loops }
     }
 
     /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
-    fn around(&self, at: usize) -> Vec<&'s LoopBounds> {
-        let groups = std::iter::successors(Some(at), |&at| self.around[at]).map(|at| &self.unit.statements[at].loops);
+    fn around(&self, position: usize) -> Vec<&'s LoopBounds> {
+        let groups = std::iter::successors(Some(position), |&position| self.around[position])
+            .map(|position| &self.unit.statements[position].loops);
         let groups: Vec<&ThinVec<LoopBounds>> = groups.collect();
         groups.into_iter().rev().flatten().collect()
     }
@@ -81,30 +82,32 @@ impl<'s> ComparedStatement<'_, 's> {
     pub(super) fn into_arrays(self, arrays: &mut FxHashMap<String, ArrayReport>) -> Vec<Suspicion> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
-        for (used, outcome) in self.statement().uses.iter().zip(verdicts) {
-            let UseVerdict { class, why, subscripts, repair, .. } = outcome;
-            let is_changed = self.changes.is_changed(&used.array);
+        for (array_use, outcome) in self.statement().uses.iter().zip(verdicts) {
+            let UseVerdict { class, why: reason, subscripts, repair, .. } = outcome;
+            let is_changed = self.changes.is_changed(&array_use.array);
             if !is_changed && class >= UseClass::NotCompared {
                 continue;
             }
-            let blamed = subscripts.into_iter().filter_map(|(at, label)| Some((used.places.get(at)?.clone(), label)));
-            let blamed = blamed.collect();
-            let repair = repair.map(|subscripts| self.obstacle(used).map_or(Ok(subscripts), Err));
-            ArrayReport::of_use(arrays, used).uses.push(ComparedUse {
-                subscripts: blamed,
+            let blamed_subscripts = subscripts
+                .into_iter()
+                .filter_map(|(dimension, label)| Some((array_use.places.get(dimension)?.clone(), label)));
+            let blamed_subscripts = blamed_subscripts.collect();
+            let repair = repair.map(|subscripts| self.obstacle(array_use).map_or(Ok(subscripts), Err));
+            ArrayReport::of_use(arrays, array_use).uses.push(ComparedUse {
+                subscripts: blamed_subscripts,
                 repair,
-                ..self.compared(used, class, why)
+                ..self.compared(array_use, class, reason)
             });
         }
         suspicions
     }
 
     /// Returns the reason why new subscripts may not restore the meaning of a stale use.
-    fn obstacle(&self, used: &ArrayUse) -> Option<&'static str> {
-        let layout = self.changes.layout(&used.array, 0);
-        let is_by_storage = matches!(used.role, UseKind::Equivalence | UseKind::Reshape)
-            || self.calls.may_start_sequence(self.unit, used);
-        if !self.changes.is_implied_by_bounds(&used.array) {
+    fn obstacle(&self, array_use: &ArrayUse) -> Option<&'static str> {
+        let layout = self.changes.layout(&array_use.array, 0);
+        let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
+            || self.calls.may_start_sequence(self.unit, array_use);
+        if !self.changes.is_implied_by_bounds(&array_use.array) {
             Some("the bounds alone do not determine the new layout")
         } else if layout.moves_dimensions() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")
@@ -119,22 +122,22 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns whether an edit to the statement or its loops may already account for a new layout.
     fn may_be_adapted(&self, layout: &Layout) -> bool {
-        let Some((old_unit, old_at)) = self.before else { return true };
-        let (old, new) = (self.loops.0.around(old_at), self.loops.1.around(self.at));
+        let Some((old_unit, old_position)) = self.before else { return true };
+        let (old, new) = (self.loops.0.around(old_position), self.loops.1.around(self.at));
         let LoopChange { names, shift } = LoopChange::between(&old, &new);
-        old_unit.statements[old_at].hash != self.statement().hash
+        old_unit.statements[old_position].hash != self.statement().hash
             || !names.is_empty()
             || !shift.is_empty()
-            || layout.shifts_indices() && new.iter().any(|one| !old.contains(one))
+            || layout.shifts_indices() && new.iter().any(|new_loop| !old.contains(new_loop))
     }
 
-    fn compared(&self, used: &ArrayUse, class: UseClass, why: String) -> ComparedUse {
+    fn compared(&self, array_use: &ArrayUse, class: UseClass, reason: String) -> ComparedUse {
         ComparedUse {
             class,
             unit: self.unit.name.clone(),
-            why,
+            why: reason,
             notes: Vec::new(),
-            place: used.place.clone(),
+            place: array_use.place.clone(),
             subscripts: Vec::new(),
             repair: None,
             statement: self.statement().place.clone(),
@@ -143,29 +146,31 @@ impl<'s> ComparedStatement<'_, 's> {
 
     fn verdicts(&self) -> Vec<UseVerdict> {
         let statement = self.statement();
-        let Some((old_unit, old_at)) = self.before else {
-            return statement.uses.iter().map(|used| self.verdict_on_new(used)).collect();
+        let Some((old_unit, old_position)) = self.before else {
+            return statement.uses.iter().map(|array_use| self.verdict_on_new(array_use)).collect();
         };
-        let old = &old_unit.statements[old_at];
-        let (old_loops, new_loops) = (self.loops.0.around(old_at), self.loops.1.around(self.at));
+        let old = &old_unit.statements[old_position];
+        let (old_loops, new_loops) = (self.loops.0.around(old_position), self.loops.1.around(self.at));
         let loops = LoopChange::between(&old_loops, &new_loops);
         let pairs: FxHashMap<usize, usize> = matching::uses(old, statement, &|array| self.changes.names.current(array))
             .into_iter()
             .map(|(old, new)| (new, old))
             .collect();
-        let is_in_subscript = |used: &&ArrayUse| used.role == UseKind::Index && self.changes.is_changed(&used.array);
-        let in_subscripts: Vec<&str> = statement.uses.iter().filter(is_in_subscript).map(|used| &*used.name).collect();
-        let around = UseContext { old: &old_loops, new: &new_loops, change: &loops, in_subscripts: &in_subscripts };
-        let of_use = |(at, used): (usize, &'s ArrayUse)| match pairs.get(&at) {
-            None => self.verdict_on_new(used),
-            Some(&before) => self.verdict(&old.uses[before], used, &around),
+        let is_in_subscript =
+            |array_use: &&ArrayUse| array_use.role == UseKind::Index && self.changes.is_changed(&array_use.array);
+        let in_subscripts: Vec<&str> =
+            statement.uses.iter().filter(is_in_subscript).map(|array_use| &*array_use.name).collect();
+        let context = UseContext { old: &old_loops, new: &new_loops, change: &loops, in_subscripts: &in_subscripts };
+        let verdict_for = |(index, array_use): (usize, &'s ArrayUse)| match pairs.get(&index) {
+            None => self.verdict_on_new(array_use),
+            Some(&before) => self.verdict(&old.uses[before], array_use, &context),
         };
-        let mut verdicts: Vec<UseVerdict> = statement.uses.iter().enumerate().map(of_use).collect();
+        let mut verdicts: Vec<UseVerdict> = statement.uses.iter().enumerate().map(verdict_for).collect();
         self.conformity(old, &pairs, &mut verdicts);
         verdicts
     }
 
-    fn verdict(&self, old: &'s ArrayUse, new: &'s ArrayUse, around: &UseContext<'_>) -> UseVerdict {
+    fn verdict(&self, old: &'s ArrayUse, new: &'s ArrayUse, context: &UseContext<'_>) -> UseVerdict {
         if let (UseKind::Argument(..), Some(reported)) =
             (&new.role, self.calls.verdict(self.unit, self.before.map(|(unit, _)| unit), old, new))
         {
@@ -174,20 +179,29 @@ impl<'s> ComparedStatement<'_, 's> {
         if old.subscripts.is_none() && new.subscripts.is_none() && !matches!(new.role, UseKind::Inquiry(..)) {
             return self.whole(new);
         }
-        let layout = self.changes.layout(&new.array, new.subscripts.as_ref().map_or(0, |all| all.len()));
+        let layout = self.changes.layout(&new.array, new.subscripts.as_ref().map_or(0, |subscripts| subscripts.len()));
         let (empty_before, empty_now) = (Vec::new(), Vec::new());
         let bounds = self.changes.bounds.get(&*new.array);
-        let (before, now) = bounds.map_or((&empty_before, &empty_now), |(before, now)| (before, now));
-        let (loops, in_subscripts) = (around.change, around.in_subscripts);
-        let pair = Pair { old, new, layout: &layout, bounds: (before, now), loops, in_subscripts };
+        let (before, new_bounds) =
+            bounds.map_or((&empty_before, &empty_now), |(before, new_bounds)| (before, new_bounds));
+        let (loops, in_subscripts) = (context.change, context.in_subscripts);
+        let pair = Pair { old, new, layout: &layout, bounds: (before, new_bounds), loops, in_subscripts };
         let mut outcome = pair.verdict();
-        if let (Some(was), Some(is)) = (&old.subscripts, &new.subscripts) {
-            let may_be = |at: &usize| match layout.from.get(*at).copied().flatten().and_then(|from| was.get(from)) {
-                Some(was) => !is_plain(was, around.old) || !is_plain(&is[*at], around.new),
+        if let (Some(old_subscripts), Some(new_subscripts)) = (&old.subscripts, &new.subscripts) {
+            let may_be_rewritten = |dimension: &usize| match layout
+                .from
+                .get(*dimension)
+                .copied()
+                .flatten()
+                .and_then(|from| old_subscripts.get(from))
+            {
+                Some(old_subscript) => {
+                    !is_plain(old_subscript, context.old) || !is_plain(&new_subscripts[*dimension], context.new)
+                }
                 None => false,
             };
-            outcome.may_be_rewritten =
-                !outcome.subscripts.is_empty() && outcome.subscripts.iter().all(|(at, _)| may_be(at));
+            outcome.may_be_rewritten = !outcome.subscripts.is_empty()
+                && outcome.subscripts.iter().all(|(dimension, _)| may_be_rewritten(dimension));
         }
         // A section such as `a(:,:,k)` may have the right subscripts, and yet its elements in another order.
         let is_transposed = || self.run(old, new).is_some_and(|shape| !shape.now.iter().flatten().is_sorted());
@@ -203,15 +217,15 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Classifies a use that has no old counterpart.
-    fn verdict_on_new(&self, used: &ArrayUse) -> UseVerdict {
-        let layout = self.changes.layout(&used.array, 0);
-        match &used.subscripts {
-            Some(subscripts) if self.changes.is_changed(&used.array) && subscripts.len() != layout.rank() => {
-                UseVerdict::new(UseClass::StillOld, verdict::wrong_number(used, subscripts.len(), &layout))
+    fn verdict_on_new(&self, array_use: &ArrayUse) -> UseVerdict {
+        let layout = self.changes.layout(&array_use.array, 0);
+        match &array_use.subscripts {
+            Some(subscripts) if self.changes.is_changed(&array_use.array) && subscripts.len() != layout.rank() => {
+                UseVerdict::new(UseClass::StillOld, verdict::wrong_number(array_use, subscripts.len(), &layout))
             }
             _ => UseVerdict::new(
                 UseClass::NotCompared,
-                format!("'{}' is a new use, so it cannot be compared", used.text()),
+                format!("'{}' is a new use, so it cannot be compared", array_use.text()),
             ),
         }
     }
@@ -219,12 +233,12 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Classifies a reference to a whole array, if the old version of the statement also referred to the whole array.
     fn whole(&self, new: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&new.array, 0);
-        let is_grown = layout.grown.iter().any(|&grown| grown != 0);
+        let is_grown = layout.grown.iter().any(|&growth| growth != 0);
         if !self.changes.is_changed(&new.array) || !(layout.moves_dimensions() || is_grown) {
             return UseVerdict::follows();
         }
         let name = &new.name;
-        let why = match &new.role {
+        let reason = match &new.role {
             UseKind::InputOutput => {
                 format!("Whole-array I/O of '{name}' now transfers a different number or order of elements")
             }
@@ -235,7 +249,7 @@ impl<'s> ComparedStatement<'_, 's> {
             UseKind::NotUnderstood => format!("This statement mentions '{name}' but could not be parsed"),
             _ => return UseVerdict::follows(),
         };
-        UseVerdict::new(UseClass::NotCompared, why)
+        UseVerdict::new(UseClass::NotCompared, reason)
     }
 
     /// Classifies an actual argument that cannot be compared with its dummy argument, because the dummy argument is
@@ -249,43 +263,43 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(_) => procedure.to_uppercase(),
             None => format!("'{}'", procedure.trim_start_matches('%')),
         };
-        let why = format!("'{}' is passed to {name}, which may depend on the old layout", new.text());
-        UseVerdict::new(UseClass::NotCompared, why)
+        let reason = format!("'{}' is passed to {name}, which may depend on the old layout", new.text());
+        UseVerdict::new(UseClass::NotCompared, reason)
     }
 
     /// Checks that the operands of an array expression still conform in each dimension. For example, `a = b` no longer
     /// conforms if the dimensions of `a` were swapped but those of `b` were not.
     fn conformity(&self, old: &'s StatementSnapshot, pairs: &FxHashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
         let uses = &self.statement().uses;
-        let is_elementwise = |used: &ArrayUse| match used.role {
+        let is_elementwise = |array_use: &ArrayUse| match array_use.role {
             UseKind::Read | UseKind::Write => true,
             // `allocate (a, source=b)` and MOVE_ALLOC take the shape from another array.
-            UseKind::Allocate => used.subscripts.is_none(),
+            UseKind::Allocate => array_use.subscripts.is_none(),
             UseKind::Argument(ref procedure, _) => {
                 intrinsics::subroutine(procedure).is_some_and(|subroutine| subroutine.shape == ResultShape::Elemental)
             }
             _ => false,
         };
-        let elementwise = |at: &usize| is_elementwise(&uses[*at]) && pairs.contains_key(at);
+        let elementwise = |index: &usize| is_elementwise(&uses[*index]) && pairs.contains_key(index);
         let runs: Vec<(usize, ElementwiseShape)> = (0..uses.len())
             .filter(elementwise)
-            .filter_map(|at| Some((at, self.run(&old.uses[pairs[&at]], &uses[at])?)))
+            .filter_map(|index| Some((index, self.run(&old.uses[pairs[&index]], &uses[index])?)))
             .filter(|(_, run)| run.before > 0)
             .collect();
         let Some((first, expected)) = runs.first() else { return };
         // Skip operands whose ranks already differed, as they do with a vector subscript.
-        for (at, run) in runs.iter().filter(|(_, run)| run.before == expected.before && *run != *expected) {
+        for (index, run) in runs.iter().filter(|(_, run)| run.before == expected.before && *run != *expected) {
             // Blame the operand that changed, unless it already has a worse verdict.
-            let changed = if self.changes.is_changed(&uses[*at].array) { *at } else { *first };
+            let changed = if self.changes.is_changed(&uses[*index].array) { *index } else { *first };
             if verdicts[changed].class >= UseClass::NotCompared {
-                let what =
+                let mismatch =
                     if run.now == expected.now { "extents no longer match" } else { "dimensions no longer correspond" };
-                let why = format!(
-                    "'{}' and '{}' are combined element by element, but their {what}",
+                let reason = format!(
+                    "'{}' and '{}' are combined element by element, but their {mismatch}",
                     uses[*first].text(),
-                    uses[*at].text()
+                    uses[*index].text()
                 );
-                verdicts[changed] = UseVerdict::new(UseClass::StillOld, why);
+                verdicts[changed] = UseVerdict::new(UseClass::StillOld, reason);
             }
         }
     }
@@ -296,56 +310,62 @@ impl<'s> ComparedStatement<'_, 's> {
         let rank = new
             .subscripts
             .as_ref()
-            .map_or_else(|| self.changes.ranks(&new.array).map(|ranks| ranks.1), |all| Some(all.len()))?;
+            .map_or_else(|| self.changes.ranks(&new.array).map(|ranks| ranks.1), |subscripts| Some(subscripts.len()))?;
         let layout = self.changes.layout(&new.array, rank);
-        let runs = |used: &ArrayUse, rank: usize| -> Vec<usize> {
-            let is_section = |at: &usize| match &used.subscripts {
+        let runs = |array_use: &ArrayUse, rank: usize| -> Vec<usize> {
+            let is_section = |dimension: &usize| match &array_use.subscripts {
                 None => true,
-                Some(all) => matches!(all.get(*at), Some(SymbolicSubscript::Section(..))),
+                Some(subscripts) => matches!(subscripts.get(*dimension), Some(SymbolicSubscript::Section(..))),
             };
             (0..rank).filter(is_section).collect()
         };
         let before = runs(old, layout.old_rank);
-        let is_whole = |at: usize| match &new.subscripts {
+        let is_whole_dimension = |dimension: usize| match &new.subscripts {
             None => true,
-            Some(all) => matches!(all.get(at), Some(SymbolicSubscript::Section(None, None, None))),
+            Some(subscripts) => matches!(subscripts.get(dimension), Some(SymbolicSubscript::Section(None, None, None))),
         };
-        let grown = |at: usize| layout.grown.get(at).copied().filter(|_| is_whole(at)).unwrap_or(0);
-        let grown = runs(new, rank).into_iter().map(grown).collect();
-        let now = runs(new, rank).into_iter().map(|at| {
-            let was = layout.from.get(at).copied().flatten()?;
-            before.iter().position(|&dimension| dimension == was)
+        let growth_in = |dimension: usize| {
+            layout.grown.get(dimension).copied().filter(|_| is_whole_dimension(dimension)).unwrap_or(0)
+        };
+        let growths = runs(new, rank).into_iter().map(growth_in).collect();
+        let old_positions = runs(new, rank).into_iter().map(|dimension| {
+            let old_dimension = layout.from.get(dimension).copied().flatten()?;
+            before.iter().position(|&dimension| dimension == old_dimension)
         });
-        Some(ElementwiseShape { now: now.collect(), grown, before: before.len() })
+        Some(ElementwiseShape { now: old_positions.collect(), grown: growths, before: before.len() })
     }
 
     /// Compares the old and new stencil specifications of the statement. The comparison determines the verdict for
     /// subscripts that were rewritten, and may reveal a change where the subscripts look right.
     fn by_regions(&self, verdicts: &mut [UseVerdict]) -> Vec<Suspicion> {
         let mut suspicions = Vec::new();
-        let Some((old_unit, old_at)) = self.before else { return suspicions };
-        let (old, new) = (&old_unit.statements[old_at], self.statement());
-        let left = new.uses.iter().zip(&*verdicts).find(|(used, _)| used.role == UseKind::Write);
+        let Some((old_unit, old_position)) = self.before else { return suspicions };
+        let (old, new) = (&old_unit.statements[old_position], self.statement());
+        let left = new.uses.iter().zip(&*verdicts).find(|(array_use, _)| array_use.role == UseKind::Write);
         let left_follows = left.is_none_or(|(_, verdict)| verdict.class == UseClass::Follows);
         let all_follow = verdicts.iter().all(|verdict| verdict.class >= UseClass::NotCompared);
         let mut arrays: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-        for (at, used) in new.uses.iter().enumerate().filter(|(_, used)| used.role != UseKind::Write) {
-            arrays.entry(&*used.array).or_default().push(at);
+        for (index, array_use) in new.uses.iter().enumerate().filter(|(_, array_use)| array_use.role != UseKind::Write)
+        {
+            arrays.entry(&*array_use.array).or_default().push(index);
         }
         for (array, uses) in arrays {
-            let Some((before, now, layout, shift)) = self.specified(old, new, array, &uses) else { continue };
-            match region::follows(&before, &now, &layout, &shift) {
+            let Some((before, new_specification, layout, shift)) = self.specified(old, new, array, &uses) else {
+                continue;
+            };
+            match region::follows(&before, &new_specification, &layout, &shift) {
                 Some(true) if left_follows => {
-                    for at in uses {
+                    for index in uses {
                         // An absolute index leaves no trace in a specification.
-                        let is_relative = |(at, _): &(usize, String)| now.is_constrained(*at);
-                        if verdicts[at].may_be_rewritten && verdicts[at].subscripts.iter().all(is_relative) {
-                            verdicts[at] = UseVerdict::follows();
+                        let is_relative =
+                            |(dimension, _): &(usize, String)| new_specification.is_constrained(*dimension);
+                        if verdicts[index].may_be_rewritten && verdicts[index].subscripts.iter().all(is_relative) {
+                            verdicts[index] = UseVerdict::follows();
                         }
                     }
                 }
                 Some(false) if all_follow => {
-                    suspicions.push(self.suspicion(&new.uses[uses[0]], &before, &now, &layout));
+                    suspicions.push(self.suspicion(&new.uses[uses[0]], &before, &new_specification, &layout));
                 }
                 _ => {}
             }
@@ -356,49 +376,64 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Builds the report for a stencil specification that changed more than the array's new dimensions explain. The
     /// report blames the uses whose index in a new dimension differs from most uses in the unit, or else the whole
     /// statement.
-    fn suspicion(&self, used: &ArrayUse, before: &Specified, now: &Specified, layout: &Layout) -> Suspicion {
-        let notes = vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", now.text)];
+    fn suspicion(
+        &self,
+        array_use: &ArrayUse,
+        before: &Specified,
+        new_specification: &Specified,
+        layout: &Layout,
+    ) -> Suspicion {
+        let notes = vec![
+            format!("old specification: '{}'", before.text),
+            format!("new specification: '{}'", new_specification.text),
+        ];
         let mut reported: Vec<ComparedUse> = Vec::new();
-        for (odd, dimension) in self.odd_ones(&used.array, layout) {
-            let name = odd.text();
-            let why = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
+        for (outlier, dimension) in self.odd_ones(&array_use.array, layout) {
+            let name = outlier.text();
+            let reason = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
             let subscripts =
-                Vec::from_iter(odd.places.get(dimension).map(|subscript| (subscript.clone(), String::new())));
+                Vec::from_iter(outlier.places.get(dimension).map(|subscript| (subscript.clone(), String::new())));
             reported.push(ComparedUse {
                 notes: notes.clone(),
                 subscripts,
-                ..self.compared(odd, UseClass::DiffersOtherwise, why)
+                ..self.compared(outlier, UseClass::DiffersOtherwise, reason)
             });
         }
         if reported.is_empty() {
-            let why = format!(
+            let reason = format!(
                 "Each use of '{}' matches the new layout, but together they read a different stencil",
-                used.name
+                array_use.name
             );
-            reported.push(ComparedUse { notes, ..self.compared(used, UseClass::DiffersOtherwise, why) });
+            reported.push(ComparedUse { notes, ..self.compared(array_use, UseClass::DiffersOtherwise, reason) });
         }
-        Suspicion { used: used.clone(), unit: self.unit.name.clone(), reported }
+        Suspicion { used: array_use.clone(), unit: self.unit.name.clone(), reported }
     }
 
     /// Returns the uses of an array in this unit whose index in a new dimension differs by a constant from the most
     /// common index there, such as `k+1` among many `k`.
     fn odd_ones(&self, array: &str, layout: &Layout) -> Vec<(&'s ArrayUse, usize)> {
-        let uses =
-            || self.unit.statements.iter().flat_map(|statement| &statement.uses).filter(|used| *used.array == *array);
-        let mut odd = Vec::new();
+        let uses = || {
+            self.unit
+                .statements
+                .iter()
+                .flat_map(|statement| &statement.uses)
+                .filter(|array_use| *array_use.array == *array)
+        };
+        let mut outliers = Vec::new();
         for dimension in layout.added() {
-            let index = |used: &'s ArrayUse| match used.subscripts.as_ref()?.get(dimension)? {
+            let index = |array_use: &'s ArrayUse| match array_use.subscripts.as_ref()?.get(dimension)? {
                 SymbolicSubscript::Index(index) if index.as_constant().is_none() => Some(index),
                 _ => None,
             };
             let mut counts: BTreeMap<_, usize> = BTreeMap::new();
             uses().filter_map(index).for_each(|index| *counts.entry(index).or_default() += 1);
-            let Some((most, _)) = counts.into_iter().max_by_key(|(_, count)| *count) else { continue };
-            let is_odd =
-                |used: &&'s ArrayUse| index(used).is_some_and(|index| index.has_same_terms(most) && index != most);
-            odd.extend(uses().filter(is_odd).map(|used| (used, dimension)));
+            let Some((commonest_index, _)) = counts.into_iter().max_by_key(|(_, count)| *count) else { continue };
+            let is_odd = |array_use: &&'s ArrayUse| {
+                index(array_use).is_some_and(|index| index.has_same_terms(commonest_index) && index != commonest_index)
+            };
+            outliers.extend(uses().filter(is_odd).map(|array_use| (array_use, dimension)));
         }
-        odd
+        outliers
     }
 
     /// Returns the old and new specification of an array in this statement, and the shift of its indices relative to
@@ -410,31 +445,34 @@ impl<'s> ComparedStatement<'_, 's> {
         array: &str,
         uses: &[usize],
     ) -> Option<(Specified, Specified, Layout, Vec<i64>)> {
-        let used = &new.uses[*uses.first()?];
-        let rank = used.subscripts.as_ref()?.len();
+        let first_use = &new.uses[*uses.first()?];
+        let rank = first_use.subscripts.as_ref()?.len();
         let layout = self.changes.layout(array, rank);
         if layout.rank() != rank {
             return None;
         }
-        let old_name =
-            old.uses.iter().find(|was| self.changes.names.current(&was.array) == array).map(|was| &was.name)?;
+        let old_name = old
+            .uses
+            .iter()
+            .find(|old_use| self.changes.names.current(&old_use.array) == array)
+            .map(|old_use| &old_use.name)?;
         let before = region::specified(&old.specifications, old_name, layout.old_rank)?;
-        let now = region::specified(&new.specifications, &used.name, rank)?;
-        let left = new.uses.iter().find(|used| used.role == UseKind::Write);
+        let new_specification = region::specified(&new.specifications, &first_use.name, rank)?;
+        let left = new.uses.iter().find(|array_use| array_use.role == UseKind::Write);
         let shift_of_left = |index: &TextualSum| {
             let left = left?;
             let subscripts = left.subscripts.as_ref()?;
             let layout = self.changes.layout(&left.array, subscripts.len());
-            let is_same =
+            let has_same_terms =
                 |left: &SymbolicSubscript| matches!(left, SymbolicSubscript::Index(left) if left.has_same_terms(index));
-            subscripts.iter().position(is_same).and_then(|at| layout.shift.get(at).copied())
+            subscripts.iter().position(has_same_terms).and_then(|dimension| layout.shift.get(dimension).copied())
         };
-        let shift = used.subscripts.as_ref()?.iter().enumerate().map(|(at, index)| match index {
-            SymbolicSubscript::Index(index) => layout.shift[at] - shift_of_left(index).unwrap_or(0),
-            _ => layout.shift[at],
+        let shift = first_use.subscripts.as_ref()?.iter().enumerate().map(|(dimension, index)| match index {
+            SymbolicSubscript::Index(index) => layout.shift[dimension] - shift_of_left(index).unwrap_or(0),
+            _ => layout.shift[dimension],
         });
         let shift = shift.collect();
-        Some((before, now, layout, shift))
+        Some((before, new_specification, layout, shift))
     }
 }
 
@@ -462,13 +500,14 @@ impl Suspicion {
     /// Reports the array, unless the same unit already has a suspicious use of the array that may be the cause.
     pub(super) fn report(self, arrays: &mut FxHashMap<String, ArrayReport>) {
         let array = ArrayReport::of_use(arrays, &self.used);
-        let is_suspicious = |used: &ComparedUse| used.class < UseClass::NotCompared && used.unit == self.unit;
+        let is_suspicious =
+            |array_use: &ComparedUse| array_use.class < UseClass::NotCompared && array_use.unit == self.unit;
         if array.uses.iter().any(is_suspicious) {
             return;
         }
         for reported in self.reported {
-            let here = reported.place.location();
-            array.uses.retain(|used| used.place.location() != here);
+            let location = reported.place.location();
+            array.uses.retain(|array_use| array_use.place.location() != location);
             array.uses.push(reported);
         }
     }
@@ -479,7 +518,7 @@ impl Suspicion {
 fn is_plain(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> bool {
     match index {
         SymbolicSubscript::Index(index) => {
-            index.as_constant().is_some() || loops.iter().any(|one| is_over(index, &one.variable))
+            index.as_constant().is_some() || loops.iter().any(|enclosing_loop| is_over(index, &enclosing_loop.variable))
         }
         _ => true,
     }

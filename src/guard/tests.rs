@@ -17,24 +17,26 @@ fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     Snapshot { units }
 }
 
-fn compare(mut before: Snapshot, mut now: Snapshot) -> ProgramComparison {
-    super::compare(&mut before, &mut now)
+fn compare(mut before: Snapshot, mut after: Snapshot) -> ProgramComparison {
+    super::compare(&mut before, &mut after)
 }
 
-fn compared(before: &str, now: &str) -> ProgramComparison {
-    compare(snapshot(&[("a.f90", before)]), snapshot(&[("a.f90", now)]))
+fn compared(before: &str, after: &str) -> ProgramComparison {
+    compare(snapshot(&[("a.f90", before)]), snapshot(&[("a.f90", after)]))
 }
 
 /// Returns the line, verdict and message of each use that is suspicious or cannot be compared.
 fn reported(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
-    let uses = comparison.arrays.iter().flat_map(|array| &array.uses).filter(|used| used.class < UseClass::Follows);
-    let mut reported: Vec<_> = uses.map(|used| (used.place.start.line, used.class, used.why.clone())).collect();
+    let uses =
+        comparison.arrays.iter().flat_map(|array| &array.uses).filter(|array_use| array_use.class < UseClass::Follows);
+    let mut reported: Vec<_> =
+        uses.map(|array_use| (array_use.place.start.line, array_use.class, array_use.why.clone())).collect();
     reported.sort();
     reported
 }
 
 fn lines(comparison: &ProgramComparison, class: UseClass) -> Vec<u32> {
-    reported(comparison).into_iter().filter(|(_, one, _)| *one == class).map(|(line, ..)| line).collect()
+    reported(comparison).into_iter().filter(|(_, use_class, _)| *use_class == class).map(|(line, ..)| line).collect()
 }
 
 const STEP: &str = "\
@@ -66,8 +68,8 @@ subroutine step(a, b, n)
 
 #[test]
 fn a_snapshot_does_not_depend_on_line_numbers() {
-    let moved = format!("! a comment\n\n\n{}", STEP.replace("  integer", "\n  integer"));
-    assert_eq!(snapshot(&[("a.f90", STEP)]), snapshot(&[("a.f90", &moved)]));
+    let moved_source = format!("! a comment\n\n\n{}", STEP.replace("  integer", "\n  integer"));
+    assert_eq!(snapshot(&[("a.f90", STEP)]), snapshot(&[("a.f90", &moved_source)]));
 }
 
 #[test]
@@ -78,15 +80,19 @@ fn moved_lines_and_statements_are_the_same() {
     );
     // The second pair of loops now comes before the first.
     let rows: Vec<&str> = exchanged.lines().collect();
-    let moved = [&rows[..3], &["  ! moved"], &rows[8..13], &rows[3..8], &rows[13..]].concat().join("\n");
-    assert!(reported(&compared(STEP, &moved)).is_empty(), "{:?}", reported(&compared(STEP, &moved)));
-    let slip = moved.replace("temp(j-1,i)", "temp(j+2,i)");
-    assert_eq!(lines(&compared(STEP, &slip), UseClass::DiffersOtherwise), [12]);
+    let reordered_source = [&rows[..3], &["  ! moved"], &rows[8..13], &rows[3..8], &rows[13..]].concat().join("\n");
+    assert!(
+        reported(&compared(STEP, &reordered_source)).is_empty(),
+        "{:?}",
+        reported(&compared(STEP, &reordered_source))
+    );
+    let faulty_source = reordered_source.replace("temp(j-1,i)", "temp(j+2,i)");
+    assert_eq!(lines(&compared(STEP, &faulty_source), UseClass::DiffersOtherwise), [12]);
 }
 
 #[test]
 fn interchanged_loops_and_renamed_variables_change_nothing() {
-    let now = "\
+    let after = "\
 subroutine step(temp, new, nx, ny)
   integer :: nx, ny, ix, iy
   real :: temp(ny,nx), new(nx,ny)
@@ -102,20 +108,20 @@ subroutine step(temp, new, nx, ny)
   end do
 end subroutine
 ";
-    assert!(reported(&compared(STEP, now)).is_empty(), "{:?}", reported(&compared(STEP, now)));
-    let slip = now.replace("temp(iy-1,ix)", "temp(iy,ix-1)");
-    assert_eq!(lines(&compared(STEP, &slip), UseClass::DiffersOtherwise), [6]);
+    assert!(reported(&compared(STEP, after)).is_empty(), "{:?}", reported(&compared(STEP, after)));
+    let faulty_source = after.replace("temp(iy-1,ix)", "temp(iy,ix-1)");
+    assert_eq!(lines(&compared(STEP, &faulty_source), UseClass::DiffersOtherwise), [6]);
 }
 
 #[test]
 fn renamed_units_files_and_arrays_are_the_same() {
-    let now = STEP.replace("subroutine step", "subroutine advance").replace("temp(nx,ny)", "temp(nx,ny,2)");
-    let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("sub/new.f90", &now)]));
+    let after = STEP.replace("subroutine step", "subroutine advance").replace("temp(nx,ny)", "temp(nx,ny,2)");
+    let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("sub/new.f90", &after)]));
     assert_eq!(comparison.units, 1);
     assert_eq!(lines(&comparison, UseClass::StillOld), [6, 6, 6, 6, 11]);
     // If the old unit still exists, the other one is new.
-    let both = format!("{STEP}{now}");
-    let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("old.f90", &both)]));
+    let combined_source = format!("{STEP}{after}");
+    let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("old.f90", &combined_source)]));
     assert!(reported(&comparison).is_empty(), "{:?}", reported(&comparison));
     let renamed = STEP.replace("temp", "theta").replace("new", "theta_new");
     let comparison = compared(STEP, &renamed);
@@ -128,8 +134,8 @@ fn a_lower_bound_that_moves_alone_moves_no_index_and_adds_elements() {
     let comparison = compared(before, &before.replace("a(n)", "a(0:n)"));
     assert_eq!(lines(&comparison, UseClass::StillOld), [7], "{:?}", reported(&comparison));
     assert_eq!(lines(&comparison, UseClass::NotCompared), [8]);
-    let both = compared(before, &before.replace("a(n)", "a(0:n)").replace("b(n)", "b(0:n)"));
-    assert!(lines(&both, UseClass::StillOld).is_empty(), "{:?}", reported(&both));
+    let both_grown = compared(before, &before.replace("a(n)", "a(0:n)").replace("b(n)", "b(0:n)"));
+    assert!(lines(&both_grown, UseClass::StillOld).is_empty(), "{:?}", reported(&both_grown));
 }
 
 #[test]
@@ -145,9 +151,9 @@ subroutine step(t, n, m)
   end do
 end subroutine
 ";
-    let now = before.replace("t(n,m)", "t(m,n)").replace("j = 1, m", "i = 1, m").replace("i = 2, n", "j = 2, n");
-    assert!(reported(&compared(before, &now)).is_empty());
-    assert_eq!(lines(&compared(before, &now.replace("t(i,j)", "t(j,i)")), UseClass::StillOld), [6]);
+    let after = before.replace("t(n,m)", "t(m,n)").replace("j = 1, m", "i = 1, m").replace("i = 2, n", "j = 2, n");
+    assert!(reported(&compared(before, &after)).is_empty());
+    assert_eq!(lines(&compared(before, &after.replace("t(i,j)", "t(j,i)")), UseClass::StillOld), [6]);
 }
 
 #[test]
@@ -185,9 +191,9 @@ subroutine step(t)
   t(3,4,5) = 0
 end subroutine
 ";
-    let now = before.replace("t(4,5,6)", "t(5,4,6)").replace("t(3,4,5)", "t(4,3,5)").replace("t(2,3,4)", "t(3,2,4)");
-    assert!(reported(&compared(before, &now.replace("  t(1,2,3) = 0\n", ""))).is_empty());
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [3]);
+    let after = before.replace("t(4,5,6)", "t(5,4,6)").replace("t(3,4,5)", "t(4,3,5)").replace("t(2,3,4)", "t(3,2,4)");
+    assert!(reported(&compared(before, &after.replace("  t(1,2,3) = 0\n", ""))).is_empty());
+    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [3]);
 }
 
 /// Generated code has many similar statements and very long ones, on which a quadratic comparison would not finish.
@@ -201,10 +207,10 @@ fn among_many_that_are_alike_the_one_that_stayed_is_found() {
     for (uses, first_line) in [statements, terms] {
         let program =
             |shape: &str, uses: &str| format!("subroutine step(t)\n  real :: t({shape}), x\n{uses}end subroutine\n");
-        let mut now = uses.replace("t(1,2)", "t(2,1)");
-        let (stayed, _) = now.match_indices("t(2,1)").nth(count / 2).expect("there are as many");
-        now.replace_range(stayed..stayed + "t(2,1)".len(), "t(1,2)");
-        let comparison = compared(&program("4,5", &uses), &program("5,4", &now));
+        let mut after = uses.replace("t(1,2)", "t(2,1)");
+        let (stale_offset, _) = after.match_indices("t(2,1)").nth(count / 2).expect("there are as many");
+        after.replace_range(stale_offset..stale_offset + "t(2,1)".len(), "t(1,2)");
+        let comparison = compared(&program("4,5", &uses), &program("5,4", &after));
         assert_eq!(lines(&comparison, UseClass::StillOld), [first_line + count as u32 / 2]);
     }
 }
@@ -212,9 +218,9 @@ fn among_many_that_are_alike_the_one_that_stayed_is_found() {
 #[test]
 fn the_order_of_many_dimensions_follows_from_their_extents() {
     let before = "subroutine step(t)\n  real :: t(2,3,4,5,6)\n  t(1,2,3,4,5) = 0\nend subroutine\n";
-    let now = before.replace("t(2,3,4,5,6)", "t(6,2,3,4,5)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [3]);
-    assert!(reported(&compared(before, &now.replace("t(1,2,3,4,5)", "t(5,1,2,3,4)"))).is_empty());
+    let after = before.replace("t(2,3,4,5,6)", "t(6,2,3,4,5)");
+    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [3]);
+    assert!(reported(&compared(before, &after.replace("t(1,2,3,4,5)", "t(5,1,2,3,4)"))).is_empty());
 }
 
 #[test]
@@ -231,8 +237,8 @@ fn a_shifted_array_is_followed_by_indices_or_by_loops() {
         .replace("a(1) = 0", "a(0) = 0");
     assert!(reported(&compared(before, &by_loop)).is_empty(), "{:?}", reported(&compared(before, &by_loop)));
     // The loop moved and 'b' did not, so its offset has changed.
-    let half = by_loop.replace("b(0:n-1)", "b(n)");
-    assert_eq!(lines(&compared(before, &half), UseClass::DiffersOtherwise), [5]);
+    let partly_shifted = by_loop.replace("b(0:n-1)", "b(n)");
+    assert_eq!(lines(&compared(before, &partly_shifted), UseClass::DiffersOtherwise), [5]);
     assert_eq!(lines(&compared(before, &by_loop.replace("a(0) = 0", "a(1) = 0")), UseClass::StillOld), [7]);
 }
 
@@ -241,13 +247,13 @@ fn an_index_may_be_written_otherwise_if_the_specification_follows() {
     let before = STEP
         .replace("      new(i,j) = temp(i-1,j)", "      im = i - 1\n      new(i,j) = temp(im,j)")
         .replace(", i, j", ", i, j, im");
-    let now = STEP.replace("temp(nx,ny)", "temp(nx,ny,3)");
-    let now = ["temp(i-1,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
+    let after = STEP.replace("temp(nx,ny)", "temp(nx,ny,3)");
+    let after = ["temp(i-1,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
         .iter()
-        .fold(now, |text, one| text.replace(one, &one.replace(')', ",1)")));
-    assert!(reported(&compared(&before, &now)).is_empty(), "{:?}", reported(&compared(&before, &now)));
-    let slip = now.replace("temp(i-1,j,1)", "temp(i-2,j,1)");
-    assert_eq!(lines(&compared(&before, &slip), UseClass::DiffersOtherwise), [6]);
+        .fold(after, |text, reference| text.replace(reference, &reference.replace(')', ",1)")));
+    assert!(reported(&compared(&before, &after)).is_empty(), "{:?}", reported(&compared(&before, &after)));
+    let faulty_source = after.replace("temp(i-1,j,1)", "temp(i-2,j,1)");
+    assert_eq!(lines(&compared(&before, &faulty_source), UseClass::DiffersOtherwise), [6]);
 }
 
 #[test]
@@ -255,11 +261,11 @@ fn specifications_reveal_changes_outside_the_subscripts() {
     let before = STEP
         .replace("      new(i,j) = temp(i-1,j)", "      im = i - 1\n      new(i,j) = temp(im,j)")
         .replace(", i, j", ", i, j, im");
-    let now = before.replace("temp(nx,ny)", "temp(nx,ny,3)").replace("im = i - 1", "im = i - 2");
-    let now = ["temp(im,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
+    let after = before.replace("temp(nx,ny)", "temp(nx,ny,3)").replace("im = i - 1", "im = i - 2");
+    let after = ["temp(im,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
         .iter()
-        .fold(now, |text, one| text.replace(one, &one.replace(')', ",1)")));
-    assert_eq!(lines(&compared(&before, &now), UseClass::DiffersOtherwise), [7]);
+        .fold(after, |text, reference| text.replace(reference, &reference.replace(')', ",1)")));
+    assert_eq!(lines(&compared(&before, &after), UseClass::DiffersOtherwise), [7]);
 }
 
 #[test]
@@ -275,12 +281,17 @@ subroutine step(a, b, nx, ny)
   write (*, *) a
 end subroutine
 ";
-    let now = before.replace("a(nx,ny)", "a(ny,nx)");
-    let comparison = compared(before, &now);
+    let after = before.replace("a(nx,ny)", "a(ny,nx)");
+    let comparison = compared(before, &after);
     assert_eq!(lines(&comparison, UseClass::StillOld), [4, 5, 7, 7]);
     assert_eq!(lines(&comparison, UseClass::NotCompared), [8]);
-    let both = now.replace("b(nx,ny)", "b(ny,nx)").replace("size(a, 2)", "size(a, 1)").replace("dim=1", "dim=2");
-    assert!(lines(&compared(before, &both), UseClass::StillOld).is_empty(), "{:?}", reported(&compared(before, &both)));
+    let updated_source =
+        after.replace("b(nx,ny)", "b(ny,nx)").replace("size(a, 2)", "size(a, 1)").replace("dim=1", "dim=2");
+    assert!(
+        lines(&compared(before, &updated_source), UseClass::StillOld).is_empty(),
+        "{:?}",
+        reported(&compared(before, &updated_source))
+    );
 }
 
 #[test]
@@ -297,11 +308,11 @@ contains
   end subroutine
 end program
 ";
-    let more = before.replace("t(4,5)", "t(4,5,6)");
-    assert_eq!(lines(&compared(before, &more), UseClass::Argument), [3]);
+    let higher_rank_source = before.replace("t(4,5)", "t(4,5,6)");
+    assert_eq!(lines(&compared(before, &higher_rank_source), UseClass::Argument), [3]);
     let exchanged = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
     assert_eq!(lines(&compared(before, &exchanged), UseClass::Argument), [3, 4]);
-    let sliced = more.replace("step(t)", "step(t(:,:,2))");
+    let sliced = higher_rank_source.replace("step(t)", "step(t(:,:,2))");
     assert!(reported(&compared(before, &sliced)).is_empty(), "{:?}", reported(&compared(before, &sliced)));
 }
 
@@ -317,8 +328,8 @@ subroutine two
   t(1,2) = 0
 end
 ";
-    let now = before.replacen("t(10,20)", "t(20,10)", 1).replacen("t(1,2)", "t(2,1)", 1);
-    let comparison = compared(before, &now);
+    let after = before.replacen("t(10,20)", "t(20,10)", 1).replacen("t(1,2)", "t(2,1)", 1);
+    let comparison = compared(before, &after);
     assert_eq!(lines(&comparison, UseClass::StillOld), [6, 7], "{:?}", reported(&comparison));
 }
 
@@ -337,12 +348,18 @@ subroutine step(nx, ny)
   a = reshape(b, [nx, ny])
 end subroutine
 ";
-    let now = before.replace("a(nx,ny)", "a(ny,nx)").replace("a(i,j)", "a(j,i)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [10], "{:?}", reported(&compared(before, &now)));
-    let now = now.replace("[nx, ny]", "[ny, nx]");
-    assert!(lines(&compared(before, &now), UseClass::StillOld).is_empty());
-    let more = before.replace("a(:,:)", "a(:,:,:)").replace("a(nx,ny)", "a(nx,ny,4)").replace("a(i,j)", "a(i,j,1)");
-    assert_eq!(lines(&compared(before, &more), UseClass::StillOld), [10], "{:?}", reported(&compared(before, &more)));
+    let after = before.replace("a(nx,ny)", "a(ny,nx)").replace("a(i,j)", "a(j,i)");
+    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [10], "{:?}", reported(&compared(before, &after)));
+    let after = after.replace("[nx, ny]", "[ny, nx]");
+    assert!(lines(&compared(before, &after), UseClass::StillOld).is_empty());
+    let higher_rank_source =
+        before.replace("a(:,:)", "a(:,:,:)").replace("a(nx,ny)", "a(nx,ny,4)").replace("a(i,j)", "a(i,j,1)");
+    assert_eq!(
+        lines(&compared(before, &higher_rank_source), UseClass::StillOld),
+        [10],
+        "{:?}",
+        reported(&compared(before, &higher_rank_source))
+    );
 }
 
 #[test]
@@ -360,8 +377,8 @@ contains
   end subroutine
 end module
 ";
-    let now = before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [9]);
+    let after = before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)");
+    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [9]);
 }
 
 #[test]
@@ -382,11 +399,11 @@ program main
   call step(t)
 end program
 ";
-    let now = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)").replace("t(4,5)", "t(5,4)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [8], "{:?}", reported(&compared(before, &now)));
-    let both = now.replace("y(4,5)", "y(5,4)");
+    let after = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)").replace("t(4,5)", "t(5,4)");
+    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [8], "{:?}", reported(&compared(before, &after)));
+    let updated_source = after.replace("y(4,5)", "y(5,4)");
     assert_eq!(
-        reported(&compared(before, &both)).iter().map(|(line, class, _)| (*line, *class)).collect::<Vec<_>>(),
+        reported(&compared(before, &updated_source)).iter().map(|(line, class, _)| (*line, *class)).collect::<Vec<_>>(),
         [(12, UseClass::NotCompared)]
     );
 }
@@ -399,13 +416,13 @@ fn separate_programs_are_kept_apart() {
              subroutine fill(t)\n  real :: t{bounds}\n  t{index} = 0\nend\n"
         )
     };
-    let (one, other) = (program("(10,20)", "(1,2)"), program("(30)", "(3)"));
-    let before = snapshot(&[("one/a.f90", &one)]);
+    let (first_program, second_program) = (program("(10,20)", "(1,2)"), program("(30)", "(3)"));
+    let before = snapshot(&[("one/a.f90", &first_program)]);
     // A second program with the same names does not change the first.
-    let beside = snapshot(&[("one/a.f90", &one), ("other/a.f90", &other)]);
-    assert!(reported(&compare(before, beside.clone())).is_empty());
+    let both_programs = snapshot(&[("one/a.f90", &first_program), ("other/a.f90", &second_program)]);
+    assert!(reported(&compare(before, both_programs.clone())).is_empty());
     let changed = program("(20,10)", "(1,2)");
-    let comparison = compare(beside, snapshot(&[("one/a.f90", &changed), ("other/a.f90", &other)]));
+    let comparison = compare(both_programs, snapshot(&[("one/a.f90", &changed), ("other/a.f90", &second_program)]));
     assert_eq!(lines(&comparison, UseClass::StillOld), [4, 8], "{:?}", reported(&comparison));
 }
 
@@ -420,11 +437,11 @@ subroutine step(a, map, n)
   end do
 end subroutine
 ";
-    let now = before.replace("map(n)", "map(n,2)");
-    assert_eq!(reported(&compared(before, &now)).len(), 1);
-    assert!(reported(&compared(before, &now.replace("map(i)", "map(i,1)"))).is_empty());
-    let slip = now.replace("map(i)+1", "map(i,1)+2");
-    assert_eq!(lines(&compared(before, &slip), UseClass::DiffersOtherwise), [5]);
+    let after = before.replace("map(n)", "map(n,2)");
+    assert_eq!(reported(&compared(before, &after)).len(), 1);
+    assert!(reported(&compared(before, &after.replace("map(i)", "map(i,1)"))).is_empty());
+    let faulty_source = after.replace("map(i)+1", "map(i,1)+2");
+    assert_eq!(lines(&compared(before, &faulty_source), UseClass::DiffersOtherwise), [5]);
 }
 
 #[test]
@@ -436,8 +453,8 @@ subroutine step(a, n, m)
   a(1,2,3,4) = 0
 end subroutine
 ";
-    let now = before.replace("a(n,m,n,m)", "a(n*m,n*m)").replace("a(1,2,3,4)", "a(n+1,2*n+4)");
-    let comparison = compared(before, &now);
+    let after = before.replace("a(n,m,n,m)", "a(n*m,n*m)").replace("a(1,2,3,4)", "a(n+1,2*n+4)");
+    let comparison = compared(before, &after);
     assert_eq!(lines(&comparison, UseClass::NotCompared), [4], "{:?}", reported(&comparison));
     assert!(comparison.arrays.iter().all(|array| !array.layout.is_known));
 }
@@ -474,15 +491,20 @@ contains
   end procedure
 end submodule
 ";
-    let now = before.replacen("t(4,5)", "t(5,4)", 1).replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
-    assert_eq!(lines(&compared(before, &now), UseClass::StillOld), [14, 26], "{:?}", reported(&compared(before, &now)));
+    let after = before.replacen("t(4,5)", "t(5,4)", 1).replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
+    assert_eq!(
+        lines(&compared(before, &after), UseClass::StillOld),
+        [14, 26],
+        "{:?}",
+        reported(&compared(before, &after))
+    );
 }
 
 #[test]
 fn unparsed_statements_are_reported() {
     let before = "subroutine step\n  real :: t(4,5)\n  t(1,2) =* 0\n  t(1,2) = 0\nend subroutine\n";
-    let now = before.replace("t(4,5)", "t(5,4)").replace("t(1,2) = 0", "t(2,1) = 0");
-    let comparison = compared(before, &now);
+    let after = before.replace("t(4,5)", "t(5,4)").replace("t(1,2) = 0", "t(2,1) = 0");
+    let comparison = compared(before, &after);
     assert_eq!(lines(&comparison, UseClass::NotCompared), [3], "{:?}", reported(&comparison));
     assert_eq!(comparison.not_understood, 1);
 }
@@ -497,7 +519,7 @@ fn uses_that_no_changed_file_names_are_dropped() {
                 subroutine quiet\n real :: a(9)\n do i = 1, 9\n  a(i) = 0\n end do\nend\n";
     let mut units = snapshot(&[("a.f90", text)]).units;
     keep_concerned(&mut units, &changed);
-    let heads = |unit: usize| units[unit].statements.iter().map(|one| &*one.head).collect::<Vec<_>>();
+    let heads = |unit: usize| units[unit].statements.iter().map(|statement| &*statement.head).collect::<Vec<_>>();
     let unit = |name: &str| units.iter().position(|unit| unit.name == name).expect("recorded");
     assert_eq!(heads(unit("s")), ["do", "t=", "call paint"]);
     assert!(heads(unit("quiet")).is_empty());

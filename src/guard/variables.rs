@@ -44,16 +44,16 @@ pub struct Renewal {
 pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renewal> {
     let network = Network::new(files);
     let mut seen: FxHashSet<usize> = FxHashSet::default();
-    let mut found = Vec::new();
+    let mut updates = Vec::new();
     for (number, comment) in network.comments.iter().enumerate() {
         let is_old = comment.2.claims.iter().any(|claim| outcomes.is_old(comment.2, claim));
         if is_old && !comment.2.names.is_empty() && !seen.contains(&number) {
             let connected = network.connected(number);
             seen.extend(&connected.comments);
-            found.extend(network.renewal(&connected, outcomes));
+            updates.extend(network.renewal(&connected, outcomes));
         }
     }
-    found
+    updates
 }
 
 /// The graph of references between comments and region variables.
@@ -130,27 +130,27 @@ impl<'f> Network<'f> {
     fn renewal(&self, connected: &Connected<'f>, outcomes: &UseOutcomes<'_>) -> Option<Renewal> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
             connected.comments.iter().map(|&number| self.comments[number]).collect();
-        let mut moved: Option<Renumbering> = None;
+        let mut common_renumbering: Option<Renumbering> = None;
         for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
             let read = claim.read.as_ref()?;
             let ReadChange::Follows { layout, .. } = outcomes.change(read) else { return None };
-            let this = Renumbering::new(&layout, read)?;
-            if *moved.get_or_insert_with(|| this.clone()) != this {
+            let claim_renumbering = Renumbering::new(&layout, read)?;
+            if *common_renumbering.get_or_insert_with(|| claim_renumbering.clone()) != claim_renumbering {
                 return None;
             }
         }
-        let moved = moved?;
+        let renumbering = common_renumbering?;
         let numbers = comments.iter().map(|(file, comment, _)| (*file, *comment)).collect();
         let mut renewal = Renewal { texts: Vec::new(), comments: numbers, vanishing: Vec::new() };
         for id in &connected.regions {
             let [region] = self.regions.get(id)?.as_slice() else { return None };
             let RegionDeclaration { name, region: before } = &region.declaration;
-            match moved.region(before).ok()? {
+            match renumbering.region(before).ok()? {
                 None => renewal.vanishing.push((region.place.clone(), name.text.clone())),
-                Some(now) if now.to_string() == before.to_string() => {}
-                Some(now) => renewal.texts.push(NewText {
+                Some(new_region) if new_region.to_string() == before.to_string() => {}
+                Some(new_region) => renewal.texts.push(NewText {
                     place: region.place.clone(),
-                    text: RegionDeclaration { name: name.clone(), region: now }.to_string(),
+                    text: RegionDeclaration { name: name.clone(), region: new_region }.to_string(),
                     declared: Some(name.text.clone()),
                 }),
             }
@@ -159,10 +159,10 @@ impl<'f> Network<'f> {
             return None;
         }
         for (_, _, comment) in comments {
-            let said = &comment.specification;
-            let region = moved.region(&said.region).ok()??;
-            if region.to_string() != said.region.to_string() {
-                let text = Specification { region, ..said.clone() }.to_string();
+            let specification = &comment.specification;
+            let region = renumbering.region(&specification.region).ok()??;
+            if region.to_string() != specification.region.to_string() {
+                let text = Specification { region, ..specification.clone() }.to_string();
                 renewal.texts.push(NewText { place: comment.place.clone(), text, declared: None });
             }
         }
@@ -196,19 +196,21 @@ impl Renumbering {
         if read.followed.contains(&FollowedDimension::Several) {
             return None;
         }
-        let followed = |now: usize| read.followed.get(now).copied().unwrap_or(FollowedDimension::Usual);
-        let mut pointed = Vec::new();
+        let followed_dimension =
+            |new_dimension: usize| read.followed.get(new_dimension).copied().unwrap_or(FollowedDimension::Usual);
+        let mut pointed_dimensions = Vec::new();
         for dimension in layout.added() {
-            let mut of_reads = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
-            let first = of_reads.next()?;
-            let is_constant = of_reads.all(|offset| offset == first) && matches!(first, None | Some(0));
+            let mut read_offsets = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
+            let first = read_offsets.next()?;
+            let is_constant = read_offsets.all(|offset| offset == first) && matches!(first, None | Some(0));
             if !is_constant {
                 return None;
             }
-            pointed.extend(first.map(|_| (dimension, followed(dimension))));
+            pointed_dimensions.extend(first.map(|_| (dimension, followed_dimension(dimension))));
         }
-        let now = (0..layout.old_rank).map(|old| layout.now(old).map(|now| (now, followed(now))));
-        Some(Renumbering { now: now.collect(), pointed })
+        let new_dimensions = (0..layout.old_rank)
+            .map(|old| layout.now(old).map(|new_dimension| (new_dimension, followed_dimension(new_dimension))));
+        Some(Renumbering { now: new_dimensions.collect(), pointed: pointed_dimensions })
     }
 
     /// Renumbers the dimensions in a stencil region. Returns `None` if no constraint remains.
@@ -227,9 +229,9 @@ impl Renumbering {
         Ok(match region {
             Region::Variable(_) => Some(region.clone()),
             Region::Constant(constant) => match self.now.get(constant.dimension() - 1).ok_or(NoSuchDimension)? {
-                Some((now, followed)) => {
-                    let constant = constant.in_dimension(now + 1).ok_or(NoSuchDimension)?;
-                    Some(Region::Constant(following(constant, *followed)))
+                Some((new_dimension, followed_dimension)) => {
+                    let constant = constant.in_dimension(new_dimension + 1).ok_or(NoSuchDimension)?;
+                    Some(Region::Constant(following(constant, *followed_dimension)))
                 }
                 None => None,
             },
@@ -251,10 +253,10 @@ impl Renumbering {
         let mut factors = match region {
             Region::Sum(terms) => return Region::Sum(terms.into_iter().map(|term| self.pointed(term)).collect()),
             Region::Product(factors) => factors,
-            other => vec![other],
+            factor => vec![factor],
         };
-        let constants = self.pointed.iter().filter_map(|(dimension, followed)| {
-            Some(following(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed))
+        let constants = self.pointed.iter().filter_map(|(dimension, followed_dimension)| {
+            Some(following(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed_dimension))
         });
         factors.extend(constants.map(Region::Constant));
         factors.sort_by_key(lowest_dimension);
@@ -262,10 +264,10 @@ impl Renumbering {
     }
 }
 
-/// Sets the `along` attribute of a region constant to `followed`, the dimension of the assignment's left side that the
+/// Sets the `along` attribute of a region constant to `followed_dimension`, the dimension of the assignment's left side that the
 /// reads use. A `free` constant is unchanged.
-fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
-    let direction = match followed {
+fn following(constant: RegionConstant, followed_dimension: FollowedDimension) -> RegionConstant {
+    let direction = match followed_dimension {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),
         FollowedDimension::Usual | FollowedDimension::Several => Direction::Usual,
     };

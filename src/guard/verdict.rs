@@ -25,8 +25,8 @@ pub(super) struct UseVerdict {
 
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
-    pub(super) fn new(class: UseClass, why: String) -> Self {
-        UseVerdict { class, why, subscripts: Vec::new(), may_be_rewritten: false, repair: None }
+    pub(super) fn new(class: UseClass, reason: String) -> Self {
+        UseVerdict { class, why: reason, subscripts: Vec::new(), may_be_rewritten: false, repair: None }
     }
 
     /// Creates the verdict that the use was updated correctly.
@@ -50,50 +50,53 @@ impl LoopChange {
     pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut change = LoopChange::default();
         let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
-        let ways: [fn(&LoopBounds, &LoopBounds) -> bool; 4] = [
-            |was, now| was == now,
-            |was, now| was.variable == now.variable && names_dimension(was),
-            |was, now| was.bounds == now.bounds,
-            |was, now| was.variable == now.variable,
+        let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 4] = [
+            |old_loop, new_loop| old_loop == new_loop,
+            |old_loop, new_loop| old_loop.variable == new_loop.variable && names_dimension(old_loop),
+            |old_loop, new_loop| old_loop.bounds == new_loop.bounds,
+            |old_loop, new_loop| old_loop.variable == new_loop.variable,
         ];
-        for is_same in ways {
-            old_left.retain(|was| {
-                let Some(at) = new_left.iter().position(|now| is_same(was, now)) else { return true };
-                change.add(was, new_left.remove(at));
+        for is_match in criteria {
+            old_left.retain(|old_loop| {
+                let Some(position) = new_left.iter().position(|new_loop| is_match(old_loop, new_loop)) else {
+                    return true;
+                };
+                change.add(old_loop, new_left.remove(position));
                 false
             });
         }
         change
     }
 
-    fn add(&mut self, was: &LoopBounds, now: &LoopBounds) {
-        if was.variable != now.variable {
-            self.names.insert(was.variable.to_string(), now.variable.to_string());
+    fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
+        if old_loop.variable != new_loop.variable {
+            self.names.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
         }
         if let (
             SymbolicSubscript::Section(Some(from), Some(to), step),
             SymbolicSubscript::Section(Some(from_now), Some(to_now), step_now),
-        ) = (&*was.bounds, &*now.bounds)
+        ) = (&*old_loop.bounds, &*new_loop.bounds)
             && step == step_now
             && let (Some(lower), Some(upper)) = (from_now.distance_from(from), to_now.distance_from(to))
             && lower == upper
             && lower != 0
         {
-            self.shift.insert(now.variable.to_string(), lower);
+            self.shift.insert(new_loop.variable.to_string(), lower);
         }
     }
 
     /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
     fn expected(&self, old: &TextualSum, shift: i64) -> TextualSum {
-        let now = renamed_sum(old, &self.names);
-        let of_loop = self.shift.iter().find(|(variable, _)| is_over(&now, variable)).map_or(0, |(_, shift)| *shift);
-        shifted(&now, shift.saturating_sub(of_loop))
+        let renamed_index = renamed_sum(old, &self.names);
+        let loop_shift =
+            self.shift.iter().find(|(variable, _)| is_over(&renamed_index, variable)).map_or(0, |(_, shift)| *shift);
+        shifted(&renamed_index, shift.saturating_sub(loop_shift))
     }
 }
 
 /// Returns whether the bounds of a loop refer to a dimension of an array, as `size(a, 2)` does.
-fn names_dimension(one: &LoopBounds) -> bool {
-    names_in(&one.bounds.to_string()).any(|name| matches!(name, "size" | "lbound" | "ubound"))
+fn names_dimension(loop_bounds: &LoopBounds) -> bool {
+    names_in(&loop_bounds.bounds.to_string()).any(|name| matches!(name, "size" | "lbound" | "ubound"))
 }
 
 /// The old and new version of an array use, with the change to the array's dimensions.
@@ -116,110 +119,123 @@ impl Pair<'_> {
     /// elsewhere, with the rest of the statement.
     pub(super) fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
-        if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, now)) = (&self.old.role, &new.role) {
-            return self.asked(*old, *now);
+        if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, new_dimension)) = (&self.old.role, &new.role) {
+            return self.asked(*old, *new_dimension);
         }
-        let Some(now) = &new.subscripts else {
-            let why = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
-            return UseVerdict::new(UseClass::NotCompared, why);
+        let Some(new_subscripts) = &new.subscripts else {
+            let reason = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
+            return UseVerdict::new(UseClass::NotCompared, reason);
         };
-        if now.len() != layout.rank() {
-            let why = wrong_number(new, now.len(), layout);
-            let is_old = now.len() == layout.old_rank;
-            return UseVerdict::new(if is_old { UseClass::StillOld } else { UseClass::DiffersOtherwise }, why);
+        if new_subscripts.len() != layout.rank() {
+            let reason = wrong_number(new, new_subscripts.len(), layout);
+            let is_old = new_subscripts.len() == layout.old_rank;
+            return UseVerdict::new(if is_old { UseClass::StillOld } else { UseClass::DiffersOtherwise }, reason);
         }
         if !layout.is_known {
-            let why = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
-            return UseVerdict::new(UseClass::NotCompared, why);
+            let reason = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
+            return UseVerdict::new(UseClass::NotCompared, reason);
         }
-        let whole = vec![SymbolicSubscript::Section(None, None, None); layout.old_rank];
-        let old = self.old.subscripts.as_deref().unwrap_or(&whole);
+        let full_sections = vec![SymbolicSubscript::Section(None, None, None); layout.old_rank];
+        let old = self.old.subscripts.as_deref().unwrap_or(&full_sections);
         if old.len() != layout.old_rank {
-            let why = format!("'{}' had {} before", new.name, counted(old.len(), "subscript"));
-            return UseVerdict::new(UseClass::NotCompared, why);
+            let reason = format!("'{}' had {} before", new.name, counted(old.len(), "subscript"));
+            return UseVerdict::new(UseClass::NotCompared, reason);
         }
         let is_bounds = matches!(self.old.role, UseKind::Allocate | UseKind::Reshape);
-        if is_bounds && **now == *self.bounds.1 {
+        if is_bounds && **new_subscripts == *self.bounds.1 {
             return UseVerdict::follows();
         }
         let expected = self.expected(old, is_bounds);
-        self.compare(old, now, &expected)
+        self.compare(old, new_subscripts, &expected)
     }
 
     /// Returns the expected new subscripts, with `None` for a new dimension.
     pub(super) fn expected(self, old: &[SymbolicSubscript], is_bounds: bool) -> Vec<Option<SymbolicSubscript>> {
-        let of = |(new, from): (usize, &Option<usize>)| {
+        let expected_subscript = |(new, from): (usize, &Option<usize>)| {
             let shift = self.layout.shift[new];
             from.map(|from| match is_bounds {
                 true => moved_bounds(&old[from], if self.old.role == UseKind::Reshape { 0 } else { shift }),
                 false => old[from].map(&|index| self.loops.expected(index, shift)),
             })
         };
-        self.layout.from.iter().enumerate().map(of).collect()
+        self.layout.from.iter().enumerate().map(expected_subscript).collect()
     }
 
     /// Returns whether two subscripts are equal, ignoring the subscripts of changed arrays inside them.
-    fn is_same(self, one: &SymbolicSubscript, other: &SymbolicSubscript) -> bool {
-        one == other || {
+    fn is_same(self, left: &SymbolicSubscript, right: &SymbolicSubscript) -> bool {
+        left == right || {
             let names = self.in_subscripts;
             let text = |index: &SymbolicSubscript| without_lists(&index.to_string(), names);
-            !names.is_empty() && text(one) == text(other)
+            !names.is_empty() && text(left) == text(right)
         }
     }
 
     fn compare(
         self,
         old: &[SymbolicSubscript],
-        now: &[SymbolicSubscript],
+        new_subscripts: &[SymbolicSubscript],
         expected: &[Option<SymbolicSubscript>],
     ) -> UseVerdict {
-        let is_same = |one: &SymbolicSubscript, other: &SymbolicSubscript| self.is_same(one, other);
-        let same = |(now, expected): (&SymbolicSubscript, &Option<SymbolicSubscript>)| {
-            expected.as_ref().is_none_or(|one| is_same(one, now))
+        let is_same_subscript = |left: &SymbolicSubscript, right: &SymbolicSubscript| self.is_same(left, right);
+        let is_expected = |(actual, expected): (&SymbolicSubscript, &Option<SymbolicSubscript>)| {
+            expected.as_ref().is_none_or(|subscript| is_same_subscript(subscript, actual))
         };
-        let differing: Vec<usize> = (0..now.len()).filter(|&at| !same((&now[at], &expected[at]))).collect();
-        if differing.is_empty() {
+        let differing_dimensions: Vec<usize> = (0..new_subscripts.len())
+            .filter(|&dimension| !is_expected((&new_subscripts[dimension], &expected[dimension])))
+            .collect();
+        if differing_dimensions.is_empty() {
             return UseVerdict::follows();
         }
-        let shown: Vec<String> =
-            expected.iter().map(|one| one.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string)).collect();
-        let expected_text = format!("{}({})", self.new.name, shown.join(","));
+        let subscript_texts: Vec<String> = expected
+            .iter()
+            .map(|subscript| subscript.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string))
+            .collect();
+        let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
         let renamed = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loops.names));
         // Every old subscript is still in its old position.
-        let common = old.len().min(now.len());
-        let stayed = |at: usize| is_same(&renamed(&old[at]), &now[at]) || is_same(&old[at], &now[at]);
-        let is_old = (0..common).all(stayed) && old.len() <= now.len();
+        let common = old.len().min(new_subscripts.len());
+        let is_unchanged = |dimension: usize| {
+            is_same_subscript(&renamed(&old[dimension]), &new_subscripts[dimension])
+                || is_same_subscript(&old[dimension], &new_subscripts[dimension])
+        };
+        let is_old = (0..common).all(is_unchanged) && old.len() <= new_subscripts.len();
         // The only differences are subscripts that should have shifted and did not.
-        let unmoved = |at: usize| self.layout.from[at].is_some_and(|from| is_same(&renamed(&old[from]), &now[at]));
-        let is_unmoved =
-            !self.layout.is_same() && differing.iter().all(|&at| self.layout.shift[at] != 0 && unmoved(at));
+        let unmoved = |dimension: usize| {
+            self.layout.from[dimension]
+                .is_some_and(|from| is_same_subscript(&renamed(&old[from]), &new_subscripts[dimension]))
+        };
+        let is_unmoved = !self.layout.is_same()
+            && differing_dimensions.iter().all(|&dimension| self.layout.shift[dimension] != 0 && unmoved(dimension));
         let is_old = is_old && !self.layout.is_same() || is_unmoved;
         let text = self.new.text();
-        let subscripts = differing.into_iter().map(|at| (at, format!("expected '{}'", shown[at]))).collect();
-        let (class, why) = match is_old {
+        let subscripts = differing_dimensions
+            .into_iter()
+            .map(|dimension| (dimension, format!("expected '{}'", subscript_texts[dimension])))
+            .collect();
+        let (class, reason) = match is_old {
             true => {
                 (UseClass::StillOld, format!("'{text}' was not updated: the new layout requires '{expected_text}'"))
             }
             false => {
-                let was = self.old.text();
-                let why = format!("'{text}' was '{was}', so the new layout requires '{expected_text}'");
-                (UseClass::DiffersOtherwise, why)
+                let old_text = self.old.text();
+                let reason = format!("'{text}' was '{old_text}', so the new layout requires '{expected_text}'");
+                (UseClass::DiffersOtherwise, reason)
             }
         };
-        let repair = is_old.then(|| self.repair(now, expected, (0..common).all(stayed))).flatten();
-        UseVerdict { subscripts, repair, ..UseVerdict::new(class, why) }
+        let repair = is_old.then(|| self.repair(new_subscripts, expected, (0..common).all(is_unchanged))).flatten();
+        UseVerdict { subscripts, repair, ..UseVerdict::new(class, reason) }
     }
 
     /// Derives each expected subscript from a present one, by moving or shifting it.
     fn repair(
         self,
-        now: &[SymbolicSubscript],
+        new_subscripts: &[SymbolicSubscript],
         expected: &[Option<SymbolicSubscript>],
         is_in_old_order: bool,
     ) -> Option<Vec<NewSubscript>> {
-        let subscript = |(at, expected): (usize, &Option<SymbolicSubscript>)| {
-            let from = if is_in_old_order { self.layout.from[at]? } else { at };
-            let (present, expected) = (now.get(from)?, expected.as_ref()?);
+        let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
+            let from = if is_in_old_order { self.layout.from[dimension]? } else { dimension };
+            let (present, expected) = (new_subscripts.get(from)?, expected.as_ref()?);
             if self.is_same(present, expected) {
                 return Some(NewSubscript { from, shifted: None });
             }
@@ -232,27 +248,27 @@ impl Pair<'_> {
     }
 
     /// Classifies a use such as `size(a, 2)` by the dimension that it names.
-    fn asked(self, old: u32, now: u32) -> UseVerdict {
+    fn asked(self, old: u32, new_dimension: u32) -> UseVerdict {
         let name = &self.new.name;
         let expected = match self.layout.moves_dimensions() {
-            true => self.layout.now(old as usize - 1).map(|at| at as u32 + 1),
+            true => self.layout.now(old as usize - 1).map(|dimension| dimension as u32 + 1),
             false => Some(old),
         };
-        let (class, why) = match expected {
-            Some(expected) if expected == now => return UseVerdict::follows(),
-            Some(expected) if old == now => (
+        let (class, reason) = match expected {
+            Some(expected) if expected == new_dimension => return UseVerdict::follows(),
+            Some(expected) if old == new_dimension => (
                 UseClass::StillOld,
                 format!("This refers to dimension {old} of '{name}', which is now dimension {expected}"),
             ),
-            None if old as usize <= self.layout.old_rank && old == now => {
+            None if old as usize <= self.layout.old_rank && old == new_dimension => {
                 (UseClass::StillOld, format!("This refers to dimension {old} of '{name}', which was removed"))
             }
             _ => (
                 UseClass::DiffersOtherwise,
-                format!("This refers to dimension {now} of '{name}', but referred to dimension {old} before"),
+                format!("This refers to dimension {new_dimension} of '{name}', but referred to dimension {old} before"),
             ),
         };
-        UseVerdict::new(class, why)
+        UseVerdict::new(class, reason)
     }
 }
 
@@ -260,13 +276,16 @@ impl Pair<'_> {
 fn without_lists(text: &str, names: &[&str]) -> String {
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
-    while let Some(at) = rest.find('(') {
-        let (head, tail) = rest.split_at(at);
+    while let Some(offset) = rest.find('(') {
+        let (head, tail) = rest.split_at(offset);
         result.push_str(head);
-        let name = head.rsplit(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).next().unwrap_or_default();
+        let name = head
+            .rsplit(|character: char| !(character.is_ascii_alphanumeric() || character == '_'))
+            .next()
+            .unwrap_or_default();
         let mut depth = 0;
-        let end = tail.find(|c| {
-            depth += i32::from(c == '(') - i32::from(c == ')');
+        let end = tail.find(|character| {
+            depth += i32::from(character == '(') - i32::from(character == ')');
             depth == 0
         });
         let inner = if names.contains(&name) { end.map_or(tail.len(), |end| end + 1) } else { 1 };
@@ -287,12 +306,12 @@ fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
                 false => SymbolicSubscript::Section(Some(lower), Some(shifted(upper, shift)), None),
             }
         }
-        (_, other) => other.map(&|bound| shifted(bound, shift)),
+        (_, bounds) => bounds.map(&|bound| shifted(bound, shift)),
     }
 }
 
 /// Returns the message for a use whose number of subscripts differs from the array's rank.
-pub(super) fn wrong_number(used: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
+pub(super) fn wrong_number(array_use: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
     let number = counted(subscripts, "subscript");
-    format!("'{}' has {number}, but the array now has rank {}", used.text(), layout.rank())
+    format!("'{}' has {number}, but the array now has rank {}", array_use.text(), layout.rank())
 }

@@ -66,7 +66,7 @@ impl Inputs {
     /// Builds the reading plans of the files that the user named.
     fn build_plans(&self, collector: &Collector<'_, '_>) -> StoredPlans {
         let (project, summaries) = (collector.project(), FileSummaries::default());
-        let summarise = |view: &FileView<'_>, others: &SummaryLookup<'_, FileCode>| self.summarise(view, others);
+        let summarise = |view: &FileView<'_>, lookup: &SummaryLookup<'_, FileCode>| self.summarise(view, lookup);
         let files = collector.map(&|view| {
             let context = Context { project, summaries: SummaryLookup::new(project, &summaries, &summarise, None) };
             let is_wanted = view.tree().has_main_program() && project.paths().iter().any(|path| path == view.path());
@@ -118,17 +118,17 @@ impl Analysis for Inputs {
         if !view.tree().has_main_program() {
             return InputsOutcome { plans: Vec::new() };
         }
-        let own = Arc::new(lower_file(view, &self.program, &self.options.failures));
+        let file_code = Arc::new(lower_file(view, &self.program, &self.options.failures));
         let sources = ProjectCode {
             context,
             externals: &self.program.externals,
             tree: view.tree(),
-            own: &own,
+            own: &file_code,
             by_path: RefCell::default(),
             by_external: RefCell::default(),
         };
-        let mains = own.procedures.iter().filter(|procedure| procedure.is_main);
-        let plans = mains.map(|main| {
+        let main_programs = file_code.procedures.iter().filter(|procedure| procedure.is_main);
+        let plans = main_programs.map(|main| {
             let mut program = assemble(main, &sources);
             thread_statuses(&mut program);
             let flow = Flow::new(&program);

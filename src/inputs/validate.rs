@@ -206,7 +206,7 @@ fn matched_inputs(
             .filter(|(_, read)| matches!(&read.form, PlannedForm::Namelist(name, _) if has_group(name)))
             .map(|(plan, read)| (plan, read.file))
             .filter(|&(plan, input)| !plans[plan].files[input].is_scratch);
-        if let Some((plan, input)) = candidates.next().filter(|&first| candidates.all(|other| other == first)) {
+        if let Some((plan, input)) = candidates.next().filter(|&first| candidates.all(|candidate| candidate == first)) {
             inputs[plan] = Some(input);
         }
     }
@@ -234,15 +234,19 @@ fn execute<'p>(
             checked.facts.iter().zip(findings(plan, &data, &checked.facts)).collect();
         for (position, files) in by_input.iter().enumerate() {
             let Some(&(index, file)) = files.get(round) else { continue };
-            let own = faults.iter().filter(|(fault, _)| fault.data == position);
-            let own_reads = || reads.iter().copied().filter(|read| read.file == file.file);
+            let file_faults = faults.iter().filter(|(fault, _)| fault.data == position);
+            let file_reads = || reads.iter().copied().filter(|read| read.file == file.file);
             outcomes[index].push(PlanOutcome {
                 plan,
-                group_reads: own_reads().filter(|read| group_name(read).is_some()).collect(),
-                has_other_reads: own_reads().any(|read| group_name(read).is_none()),
-                faults: own.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
+                group_reads: file_reads().filter(|read| group_name(read).is_some()).collect(),
+                has_other_reads: file_reads().any(|read| group_name(read).is_none()),
+                faults: file_faults.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
                 unchecked_from: checked.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
-                failure: checked.unreadable.iter().find(|(path, _)| *path == file.path).map(|(_, why)| why.clone()),
+                failure: checked
+                    .unreadable
+                    .iter()
+                    .find(|(path, _)| *path == file.path)
+                    .map(|(_, reason)| reason.clone()),
             });
         }
     }
@@ -259,7 +263,8 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
         ..FileValidation::default()
     };
     let expects_groups = |outcome: &PlanOutcome<'_>| !outcome.group_reads.is_empty() && !outcome.has_other_reads;
-    let has_error = |outcome: &PlanOutcome<'_>| outcome.faults.iter().any(|(_, it)| it.severity == Severity::Error);
+    let has_error =
+        |outcome: &PlanOutcome<'_>| outcome.faults.iter().any(|(_, finding)| finding.severity == Severity::Error);
     result.lacks_groups = catalogue.is_some()
         && result.has_plan
         && !(file.has_groups() || file.is_large)
@@ -268,10 +273,10 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     let is_other_data = result.has_plan && outcomes.iter().all(|outcome| outcome.group_reads.is_empty());
     let catalogue =
         catalogue.filter(|catalogue| file.has_known_group(catalogue) || (file.has_groups() && !is_other_data));
-    let mut failing_places = Vec::new();
+    let mut failing_values = Vec::new();
     if let (Some(catalogue), Some(bytes)) = (catalogue, &file.bytes) {
         let check = check_namelists(catalogue, &file.path, bytes);
-        failing_places = check.failing_places;
+        failing_values = check.failing_places;
         (result.findings, result.namelists) = (check.findings, Some(check.coverage));
         result.unchecked_from = result.unchecked_from.and_then(|line| file.other_text_from(line));
     }
@@ -280,11 +285,11 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     let knows_types = result.namelists.as_ref().is_none_or(|coverage| coverage.skipped_values == 0);
     for outcome in &outcomes {
         for (fault, finding) in &outcome.faults {
-            let known = &mut result.findings[..by_name];
-            if merge_violation(known, &failing_places, outcome, fault, finding) {
+            let namelist_findings = &mut result.findings[..by_name];
+            if merge_violation(namelist_findings, &failing_values, outcome, fault, finding) {
                 continue;
             }
-            if result.namelists.is_none() || adds_to(known, knows_types, file, outcome, fault, finding) {
+            if result.namelists.is_none() || adds_to(namelist_findings, knows_types, file, outcome, fault, finding) {
                 result.findings.push(group_not_found(file, outcome, fault, finding).unwrap_or_else(|| finding.clone()));
             }
         }
@@ -323,8 +328,8 @@ fn group_not_found(
 /// checks blame different values, the plan's finding replaces the earlier finding, so that checking against a saved
 /// plan gives the same result.
 fn merge_violation(
-    known: &mut [Finding],
-    failing_places: &[(DataPosition, String)],
+    namelist_findings: &mut [Finding],
+    failing_values: &[(DataPosition, String)],
     outcome: &PlanOutcome<'_>,
     fault: &DataFault,
     finding: &Finding,
@@ -333,15 +338,18 @@ fn merge_violation(
     let is_violation = is_in_group && matches!(fault.kind, FactKind::Breaks(_));
     let Some(failure) = fault.failure.as_ref().filter(|_| is_violation) else { return false };
     let statement = place(outcome.plan, failure.at);
-    let mut values = failing_places.iter().filter(|(_, failing)| *failing == statement).map(|(value, _)| *value);
+    let mut values = failing_values.iter().filter(|(_, failing)| *failing == statement).map(|(value, _)| *value);
     let Some(value) = values.next() else { return false };
-    let index_at = |at: DataPosition| {
-        let start = LineColumn { line: at.line, column: at.column };
-        known.iter().position(|other| other.rule == finding.rule && other.location.start == start)
+    let index_at = |position: DataPosition| {
+        let start = LineColumn { line: position.line, column: position.column };
+        namelist_findings
+            .iter()
+            .position(|candidate| candidate.rule == finding.rule && candidate.location.start == start)
     };
-    let is_replaced = !fault.is_approximate && values.all(|other| other == value) && index_at(fault.place).is_none();
+    let is_replaced =
+        !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.place).is_none();
     if let Some(index) = index_at(value).filter(|_| is_replaced) {
-        known[index] = finding.clone();
+        namelist_findings[index] = finding.clone();
     }
     true
 }
@@ -349,7 +357,7 @@ fn merge_violation(
 /// Returns whether a fault that a reading plan finds in a namelist file adds information to the findings of the
 /// namelist check. `knows_types` says whether the types of all variables in the file are known.
 fn adds_to(
-    known: &[Finding],
+    namelist_findings: &[Finding],
     knows_types: bool,
     file: &InputFile,
     outcome: &PlanOutcome<'_>,
@@ -359,9 +367,9 @@ fn adds_to(
     let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read);
     let is_certain = fault.catches == Catches::Not && (!fault.is_approximate || outcome.plan.is_approximate);
     match fault.kind {
-        FactKind::Breaks(_) => {
-            !known.iter().any(|other| other.rule == finding.rule && other.location.start.line == fault.place.line)
-        }
+        FactKind::Breaks(_) => !namelist_findings.iter().any(|earlier_finding| {
+            earlier_finding.rule == finding.rule && earlier_finding.location.start.line == fault.place.line
+        }),
         FactKind::LeftOver => file.other_text_from(fault.place.line) == Some(fault.place.line),
         _ if !is_in_group => true,
         FactKind::Overflows(.., false) => false,
@@ -369,11 +377,13 @@ fn adds_to(
         FactKind::EndsEarly(..) => {
             let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
             is_certain
-                && known.iter().all(|other| other.rule != &rules::DATA_ENDS_EARLY)
+                && namelist_findings.iter().all(|earlier_finding| earlier_finding.rule != &rules::DATA_ENDS_EARLY)
                 && assignments.all(|assignment| assignment.unclosed_string.is_none())
         }
         FactKind::NotAValue(..) | FactKind::UnknownName(..) | FactKind::Subscript(..) | FactKind::Overflows(..) => {
-            is_certain && knows_types && known.iter().all(|other| other.severity < Severity::Error)
+            is_certain
+                && knows_types
+                && namelist_findings.iter().all(|earlier_finding| earlier_finding.severity < Severity::Error)
         }
     }
 }

@@ -129,8 +129,8 @@ impl Analysis for Lint {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
-        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        further.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
+        let (mut merged, further_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        further_outcomes.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
         merged
     }
 }
@@ -146,9 +146,10 @@ impl Lint {
         let check = |view: &FileView<'_>| {
             untraced(|| session.ask_about(view, |lint, context| lint.check_program(&FileContext::new(view), context)))
         };
-        let digest =
-            |checked: &[CheckedFamily]| serialised_digest(&Vec::from_iter(checked.iter().map(|it| &it.findings)));
-        let ask = |configuration: &Configuration| match configuration == view.configuration() {
+        let digest = |checked: &[CheckedFamily]| {
+            serialised_digest(&Vec::from_iter(checked.iter().map(|family| &family.findings)))
+        };
+        let probe = |configuration: &Configuration| match configuration == view.configuration() {
             true => digest(&check(view)),
             false => digest(&check(&view.in_configuration(configuration.clone()))),
         };
@@ -162,7 +163,7 @@ impl Lint {
             (outcome, probes.into_inner())
         };
         session.ask(|lint, _| {
-            lint.rules.deserialising(|| cache.with_variant(&lint.levels).get_or_probe(view, &ask, &compute))
+            lint.rules.deserialising(|| cache.with_variant(&lint.levels).get_or_probe(view, &probe, &compute))
         })
     }
 

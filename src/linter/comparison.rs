@@ -98,11 +98,11 @@ fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[Subscri
     while start < statement.end {
         let (first, origin) = (source.cooked[start as usize], source.origins[start as usize]);
         let element = elements.iter().find(|element| element.span.start == origin);
-        let continues = |&index: &u32| match element {
+        let is_in_token = |&index: &u32| match element {
             Some(element) => (origin..element.span.end).contains(&source.origins[index as usize]),
             None => is_in_word(first) && is_in_word(source.cooked[index as usize]),
         };
-        let end = start + 1 + (start + 1..statement.end).take_while(continues).count() as u32;
+        let end = start + 1 + (start + 1..statement.end).take_while(is_in_token).count() as u32;
         let span = source.span(start, end);
         if first != b' ' {
             let cooked = || source.cooked[start as usize..end as usize].to_vec();

@@ -54,27 +54,30 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
         let token = finding.suspect();
         by_line.entry((&token.path, token.start.line)).or_default().push(index);
     }
-    let (mut is_kept, mut remarks) = (vec![true; findings.len()], BTreeSet::new());
+    let (mut should_keep, mut remarks) = (vec![true; findings.len()], BTreeSet::new());
     for mut indices in by_line.into_values() {
         indices.sort_by_key(|&index| {
             std::cmp::Reverse((findings[index].severity, findings[index].replacement().is_some()))
         });
-        let mut kept: Vec<usize> = Vec::new();
+        let mut survivors: Vec<usize> = Vec::new();
         for index in indices {
             let (finding, token) = (&findings[index], findings[index].suspect());
-            let is_rival = |other: &Finding| {
-                other.rule != finding.rule && (is_part(token, other.suspect()) || is_part(other.suspect(), token))
+            let is_rival = |other_finding: &Finding| {
+                other_finding.rule != finding.rule
+                    && (is_part(token, other_finding.suspect()) || is_part(other_finding.suspect(), token))
             };
-            let Some(&rival) = kept.iter().find(|&&other| finding.fix.is_none() && is_rival(&findings[other])) else {
-                kept.push(index);
+            let Some(&rival) =
+                survivors.iter().find(|&&survivor| finding.fix.is_none() && is_rival(&findings[survivor]))
+            else {
+                survivors.push(index);
                 continue;
             };
-            is_kept[index] = false;
+            should_keep[index] = false;
             remarks.extend((finding.severity > Severity::Note).then(|| (rival, finding.message.clone())));
         }
     }
     remarks.into_iter().for_each(|(index, remark)| findings[index].remark(remark));
-    findings.into_iter().zip(is_kept).filter_map(|(finding, is_kept)| is_kept.then_some(finding)).collect()
+    findings.into_iter().zip(should_keep).filter_map(|(finding, should_keep)| should_keep.then_some(finding)).collect()
 }
 
 /// Merges each large group of findings into its first finding, which then lists the other locations.
@@ -122,13 +125,13 @@ fn merge_groups(findings: Vec<Finding>, cause: &dyn Fn(&Finding) -> Option<Flood
     let floods: Vec<Vec<usize>> = groups.into_values().collect();
     let mut findings: Vec<Option<Finding>> = findings.into_iter().map(Some).collect();
     for group in floods {
-        let others: Vec<Finding> = group[1..].iter().filter_map(|&index| findings[index].take()).collect();
+        let repeats: Vec<Finding> = group[1..].iter().filter_map(|&index| findings[index].take()).collect();
         if let Some(first) = &mut findings[group[0]] {
-            if others.iter().any(|other| other.suggestions != first.suggestions) {
+            if repeats.iter().any(|repeat| repeat.suggestions != first.suggestions) {
                 first.withhold_replacement("it would correct only some of the places");
             }
-            first.add_repeats(others.iter().map(|other| other.suspect().clone()).collect());
-            let names: BTreeSet<String> = others.iter().flat_map(|other| other.subjects.iter().cloned()).collect();
+            first.add_repeats(repeats.iter().map(|repeat| repeat.suspect().clone()).collect());
+            let names: BTreeSet<String> = repeats.iter().flat_map(|repeat| repeat.subjects.iter().cloned()).collect();
             let names: Vec<&str> = names.difference(&first.subjects).map(String::as_str).collect();
             if !names.is_empty() {
                 first.remark(format!("The same applies to '{}'", names.join("', '")));

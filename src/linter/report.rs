@@ -83,10 +83,10 @@ impl Reporter<'_> {
         let mut allowances = Allowances::read(&file.tree().source, self.rules);
         let mut findings = Vec::new();
         for family in families {
-            let mut found = family.check(file);
-            found.retain(|finding| is_lint_rule(finding.rule) && !allowances.silence(finding, None));
-            sort_findings(&mut found);
-            findings.append(&mut found);
+            let mut family_findings = family.check(file);
+            family_findings.retain(|finding| is_lint_rule(finding.rule) && !allowances.silence(finding, None));
+            sort_findings(&mut family_findings);
+            findings.append(&mut family_findings);
         }
         if !self.levels.reports_harmless() {
             consequence::lower_harmless(file, program, &mut findings);
@@ -101,14 +101,15 @@ impl Reporter<'_> {
 /// the first configuration that compiles it.
 fn may_have_twin_findings(view: &FileView<'_>, statements: &[Span]) -> bool {
     let mut untested: BTreeSet<u32> = statements.iter().map(|span| span.start).collect();
-    view.configurations().iter().any(|own| {
-        let translate = view.all_texts().translation(own.texts());
+    view.configurations().iter().any(|configuration| {
+        let translate = view.all_texts().translation(configuration.texts());
         let mut take = |statement: &Statement| {
             let Span { start, end } = translate(statement.span);
             untested.extract_if(start..=end.max(start), |_| true).count() > 0
         };
-        let all = own.tree().statements.iter_enumerated();
-        let selected: Vec<StatementId> = all.filter(|(_, statement)| take(statement)).map(|(id, _)| id).collect();
-        !selected.is_empty() && twins::may_report(own, &selected)
+        let all_statements = configuration.tree().statements.iter_enumerated();
+        let selected: Vec<StatementId> =
+            all_statements.filter(|(_, statement)| take(statement)).map(|(id, _)| id).collect();
+        !selected.is_empty() && twins::may_report(configuration, &selected)
     })
 }

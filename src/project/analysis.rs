@@ -49,7 +49,7 @@ pub trait Analysis: Sync {
 
     /// Computes the summary of a file. This function is called only when the analysis of another file needs the
     /// summary.
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
 
     /// Analyses one file.
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome;
@@ -98,9 +98,9 @@ impl<A: Analysis> AnalysisState<A> {
         self.ask_about(view, |analysis, context| analysis.analyse(view, context))
     }
 
-    /// Calls `ask` with the analysis and the context for a view's preprocessor configuration.
-    pub fn ask_about<R>(&self, view: &FileView<'_>, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.ask(view.project(), view.configuration(), ask)
+    /// Calls `query` with the analysis and the context for a view's preprocessor configuration.
+    pub fn ask_about<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.ask(view.project(), view.configuration(), query)
     }
 
     /// Computes and stores the summary of a file, so that the file need not be parsed when a caller needs it.
@@ -114,15 +114,15 @@ impl<A: Analysis> AnalysisState<A> {
         &self,
         project: &Project,
         configuration: &Configuration,
-        ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R,
+        query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R,
     ) -> R {
         let summarise =
-            |view: &FileView<'_>, others: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, others);
+            |view: &FileView<'_>, summaries: &SummaryLookup<'_, A::Summary>| self.analysis.summarise(view, summaries);
         let dependencies: FileDependencies<'_> = &|view| self.analysis.dependencies(view);
         let dependencies = A::HAS_DEPENDENCIES.then_some(dependencies);
         let summaries =
             SummaryLookup::new(project, &self.summaries, &summarise, dependencies).in_configuration(configuration);
-        ask(&self.analysis, &Context { project, summaries })
+        query(&self.analysis, &Context { project, summaries })
     }
 }
 
@@ -155,14 +155,14 @@ impl<'p, A: Analysis> Session<'p, A> {
         A::merge_branches(view, &|view| self.ask_about(view, |analysis, context| analysis.analyse(view, context)))
     }
 
-    /// Calls `ask` with the analysis and the context for a view's preprocessor configuration.
-    pub fn ask_about<R>(&self, view: &FileView<'_>, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.state.ask(self.project, view.configuration(), ask)
+    /// Calls `query` with the analysis and the context for a view's preprocessor configuration.
+    pub fn ask_about<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.state.ask(self.project, view.configuration(), query)
     }
 
-    /// Calls `ask` with the analysis and its context, for a query other than analysing a file.
-    pub fn ask<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.state.ask(self.project, &Configuration::default(), ask)
+    /// Calls `query` with the analysis and its context, for a query other than analysing a file.
+    pub fn ask<R>(&self, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.state.ask(self.project, &Configuration::default(), query)
     }
 }
 

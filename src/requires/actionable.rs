@@ -115,7 +115,8 @@ fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
     }
     let dummies = ["comm", "rank", "ierror"];
     let mut arguments = call.arguments().enumerate();
-    let (_, rank) = arguments.find(|(at, argument)| argument.dummy(*at, dummies.into_iter(), names) == Some(1))?;
+    let (_, rank) =
+        arguments.find(|(position, argument)| argument.dummy(*position, dummies.into_iter(), names) == Some(1))?;
     let variable = rank.reference()?;
     Some(variable.as_name()?.name)
 }

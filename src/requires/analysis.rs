@@ -66,11 +66,11 @@ impl Requires {
 
     /// Returns the findings of the R rules in one configuration of a file, before levels and `allow` comments apply.
     pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> Vec<Finding> {
-        let known = context.summaries.of_view(view);
-        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&known));
-        let of_unit =
+        let summary = context.summaries.of_view(view);
+        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
+        let unit_findings =
             |unit| Some(findings::of_unit(view.tree(), unit, &*conditions.outcome(unit)?, &self.options.failures));
-        conditions.units().into_iter().filter_map(of_unit).flatten().collect()
+        conditions.units().into_iter().filter_map(unit_findings).flatten().collect()
     }
 }
 
@@ -94,8 +94,8 @@ impl Analysis for Requires {
         let program = ProgramModel::solve(&files.parts(|(model, _)| model), collector.project());
         self.set_program(Arc::new(program));
         let mut inputs = GlobalInputs::default();
-        for (_, of_file) in files.parts(|(_, inputs)| inputs) {
-            inputs.add(of_file);
+        for (_, file_inputs) in files.parts(|(_, inputs)| inputs) {
+            inputs.add(file_inputs);
         }
         self.inputs = Arc::new(inputs);
     }
@@ -104,31 +104,35 @@ impl Analysis for Requires {
         self.program.callee_files(view)
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {
-        let summarise = || FileConditions::new(view, &self.program, others, &self.conditions, None).summary();
-        others.load_or(self.cache.as_ref(), view, &summarise)
+    fn summarise(
+        &self,
+        view: &FileView<'_>,
+        summaries: &SummaryLookup<'_, PreconditionSummary>,
+    ) -> PreconditionSummary {
+        let summarise = || FileConditions::new(view, &self.program, summaries, &self.conditions, None).summary();
+        summaries.load_or(self.cache.as_ref(), view, &summarise)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {
-        let known = context.summaries.of_view(view);
-        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&known));
+        let summary = context.summaries.of_view(view);
+        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
         let units = conditions.units();
         let callees = |&unit: &UnitId| conditions.calls.callees(unit).into_iter().filter(move |&callee| callee != unit);
-        let called: BTreeSet<UnitId> = units.iter().flat_map(callees).collect();
+        let called_units: BTreeSet<UnitId> = units.iter().flat_map(callees).collect();
         let mut findings = view.front_end_findings();
         let mut procedures = Vec::new();
         for unit in units {
             let Some(outcome) = conditions.outcome(unit) else { continue };
             findings.extend(findings::of_unit(view.tree(), unit, &outcome, &self.options.failures));
             let path = view.tree().unit_path(unit);
-            let of = &view.tree().units[unit];
+            let program_unit = &view.tree().units[unit];
             let name = path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase();
             let needs_types = self.options.schema_entry.as_ref() == Some(&name);
             procedures.push(ProcedureRequirements {
                 name,
                 path,
-                span: view.tree().statements[of.opening.unwrap_or(of.first)].span,
-                is_outermost: !called.contains(&unit),
+                span: view.tree().statements[program_unit.opening.unwrap_or(program_unit.first)].span,
+                is_outermost: !called_units.contains(&unit),
                 requirements: outcome.procedure.requirements.clone(),
                 undecided: outcome.procedure.undecided.clone(),
                 arguments: if needs_types { arguments(&conditions, unit, &outcome) } else { Vec::new() },
@@ -136,9 +140,9 @@ impl Analysis for Requires {
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;
-        let is_asked = |rule: &Rule| rule.options.is_empty() || levels.is_configured(rule, view.path());
-        findings.retain(|finding| is_asked(finding.rule));
-        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_asked(rule);
+        let is_requested = |rule: &Rule| rule.options.is_empty() || levels.is_configured(rule, view.path());
+        findings.retain(|finding| is_requested(finding.rule));
+        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_requested(rule);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         RequiresOutcome { findings, procedures, inputs: Arc::clone(&self.inputs) }
     }
@@ -148,13 +152,13 @@ impl Analysis for Requires {
 fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let Some(&last) = conditions.calls.procedures.statements(unit).last() else { return Vec::new() };
-    let given = outcome.procedure.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
+    let input_dummies = outcome.procedure.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
     let argument = |dummy: &CalleeDummy| {
         let symbol = resolved.symbol_at(last, tree.names.get(&dummy.name)?)?;
         let type_ = SchemaType::of_variable(resolved, symbol);
         Some(ArgumentRecord { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
     };
-    given.filter_map(argument).collect()
+    input_dummies.filter_map(argument).collect()
 }
 
 /// A namelist group: its name, and its variables with their types.
@@ -163,8 +167,8 @@ type Group = (String, Vec<(String, SchemaType)>);
 /// Returns the namelist groups that a unit reads, directly or through a callee in the same file.
 fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
-    let mut found: Vec<Group> = Vec::new();
-    let mut met = BTreeSet::from([unit]);
+    let mut groups: Vec<Group> = Vec::new();
+    let mut visited_units = BTreeSet::from([unit]);
     let mut pending = vec![unit];
     while let Some(unit) = pending.pop() {
         for &id in conditions.calls.procedures.statements(unit) {
@@ -174,15 +178,15 @@ fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
             }
             let Some(group) = namelist_read(tree, resolved, id, transfer) else { continue };
             let name = tree.names.text(group).to_owned();
-            if found.iter().all(|(known, _)| *known != name) {
+            if groups.iter().all(|(group_name, _)| *group_name != name) {
                 let variable = |symbol| {
                     let name = tree.names.text(resolved.symbol(symbol).name).to_owned();
                     (name, SchemaType::of_variable(resolved, symbol))
                 };
-                found.push((name, namelist_symbols(tree, resolved, id, group).into_iter().map(variable).collect()));
+                groups.push((name, namelist_symbols(tree, resolved, id, group).into_iter().map(variable).collect()));
             }
         }
-        pending.extend(conditions.calls.callees(unit).into_iter().filter(|callee| met.insert(*callee)));
+        pending.extend(conditions.calls.callees(unit).into_iter().filter(|callee| visited_units.insert(*callee)));
     }
-    found
+    groups
 }

@@ -82,59 +82,63 @@ impl ConditionRecord {
 /// Converts a formula to its JSON record. `counters` holds the number and name of the counter of each enclosing
 /// `forAll`.
 fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
-    let mut go = |part: &Formula| Box::new(record(part, counters));
+    let mut convert = |part: &Formula| Box::new(record(part, counters));
     match formula.kind() {
         Kind::Integer(value) => ConditionRecord::Constant { value: (*value).into() },
         Kind::Real(value) => ConditionRecord::Constant { value: value.value().into() },
         Kind::Logical(value) => ConditionRecord::Constant { value: (*value).into() },
         Kind::Text(value) => ConditionRecord::Constant { value: value.to_string().into() },
         Kind::Value(_) | Kind::Component(..) | Kind::Input(_) => ConditionRecord::Variable { text: text(formula) },
-        Kind::Element(of, subscripts) => {
-            let of = go(of);
+        Kind::Element(array, subscripts) => {
+            let array = convert(array);
             let subscripts = subscripts
                 .iter()
-                .map(|one| match one {
-                    FormulaSubscript::Index(index) => SubscriptRecord::Index { index: go(index) },
+                .map(|subscript| match subscript {
+                    FormulaSubscript::Index(index) => SubscriptRecord::Index { index: convert(index) },
                     FormulaSubscript::Section(first, last, step) => SubscriptRecord::Section {
-                        first: first.as_ref().map(&mut go),
-                        last: last.as_ref().map(&mut go),
-                        step: step.as_ref().map(&mut go),
+                        first: first.as_ref().map(&mut convert),
+                        last: last.as_ref().map(&mut convert),
+                        step: step.as_ref().map(&mut convert),
                     },
                 })
                 .collect();
-            ConditionRecord::Element { of, subscripts }
+            ConditionRecord::Element { of: array, subscripts }
         }
-        Kind::Substring(of, first, last) => ConditionRecord::Substring {
-            of: go(of),
-            first: first.as_ref().map(&mut go),
-            last: last.as_ref().map(&mut go),
+        Kind::Substring(string, first, last) => ConditionRecord::Substring {
+            of: convert(string),
+            first: first.as_ref().map(&mut convert),
+            last: last.as_ref().map(&mut convert),
         },
         Kind::Unknown(_) => ConditionRecord::Unknown { text: text(formula) },
         Kind::Bound(number) => {
-            let name = counters.iter().rev().find(|(other, _)| other == number).map(|(_, name)| name.clone());
+            let name = counters
+                .iter()
+                .rev()
+                .find(|(counter_number, _)| counter_number == number)
+                .map(|(_, name)| name.clone());
             ConditionRecord::Counter { name: name.unwrap_or_default() }
         }
-        Kind::Array(parts) => ConditionRecord::Array { parts: parts.iter().map(|part| *go(part)).collect() },
+        Kind::Array(parts) => ConditionRecord::Array { parts: parts.iter().map(|part| *convert(part)).collect() },
         Kind::Call(name, arguments) => ConditionRecord::Call {
             name: name.to_string(),
-            arguments: arguments.iter().map(|argument| *go(argument)).collect(),
+            arguments: arguments.iter().map(|argument| *convert(argument)).collect(),
         },
         Kind::Arithmetic(operator, left, right) => {
-            ConditionRecord::Operation { operator: sign(*operator), operands: vec![*go(left), *go(right)] }
+            ConditionRecord::Operation { operator: sign(*operator), operands: vec![*convert(left), *convert(right)] }
         }
-        Kind::Negative(operand) => ConditionRecord::Operation { operator: "-", operands: vec![*go(operand)] },
-        Kind::Compare(of, left, right) => ConditionRecord::Comparison {
-            relation: of.relation.sign(),
-            is_negated: of.is_negated,
-            left: go(left),
-            right: go(right),
+        Kind::Negative(operand) => ConditionRecord::Operation { operator: "-", operands: vec![*convert(operand)] },
+        Kind::Compare(relation, left, right) => ConditionRecord::Comparison {
+            relation: relation.relation.sign(),
+            is_negated: relation.is_negated,
+            left: convert(left),
+            right: convert(right),
         },
-        Kind::Not(operand) => ConditionRecord::Not { of: go(operand) },
-        Kind::All(parts) => ConditionRecord::All { parts: parts.iter().map(|part| *go(part)).collect() },
-        Kind::Any(parts) => ConditionRecord::Any { parts: parts.iter().map(|part| *go(part)).collect() },
-        Kind::Equivalent(left, right) => ConditionRecord::Equivalent { left: go(left), right: go(right) },
+        Kind::Not(operand) => ConditionRecord::Not { of: convert(operand) },
+        Kind::All(parts) => ConditionRecord::All { parts: parts.iter().map(|part| *convert(part)).collect() },
+        Kind::Any(parts) => ConditionRecord::Any { parts: parts.iter().map(|part| *convert(part)).collect() },
+        Kind::Equivalent(left, right) => ConditionRecord::Equivalent { left: convert(left), right: convert(right) },
         Kind::ForAll(counter, body) => {
-            let (first, last, step) = (go(&counter.first), go(&counter.last), go(&counter.step));
+            let (first, last, step) = (convert(&counter.first), convert(&counter.last), convert(&counter.step));
             counters.push((counter.number, counter.name.to_string()));
             let body = Box::new(record(body, counters));
             counters.pop();

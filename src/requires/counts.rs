@@ -64,8 +64,9 @@ impl ExactnessCounts {
 
     /// Lists the counts that are not zero: `9 exact, 2 approximate`.
     fn list(&self) -> String {
-        let named = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
-        let parts = named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));
+        let labelled_counts = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
+        let parts =
+            labelled_counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));
         parts.collect::<Vec<_>>().join(", ")
     }
 }

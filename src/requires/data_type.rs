@@ -25,14 +25,14 @@ const MAX_DEPTH: u8 = 6;
 impl SchemaType {
     /// Returns the type of a variable.
     pub fn of_variable(resolved: &Resolved, symbol: SymbolId) -> Self {
-        let of = resolved.symbol(symbol);
-        SchemaType::new(resolved, of.type_, of.shape.as_ref(), 0)
+        let variable = resolved.symbol(symbol);
+        SchemaType::new(resolved, variable.type_, variable.shape.as_ref(), 0)
     }
 
     fn new(resolved: &Resolved, type_: Option<SymbolType>, shape: Option<&Shape>, depth: u8) -> Self {
         let rank = shape.map_or(0, |shape| usize::from(shape.rank));
-        let extent = |at: usize| {
-            let bounds = shape?.bounds.get(at)?;
+        let extent = |dimension: usize| {
+            let bounds = shape?.bounds.get(dimension)?;
             Some((bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?).max(0))
         };
         let derived = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
@@ -42,7 +42,9 @@ impl SchemaType {
                     let type_ = SchemaType::new(resolved, component.type_, component.shape.as_ref(), depth + 1);
                     (component.name.clone(), type_)
                 };
-                ElementType::Object(table.components.iter().filter(|one| !one.is_procedure).map(component).collect())
+                ElementType::Object(
+                    table.components.iter().filter(|member| !member.is_procedure).map(component).collect(),
+                )
             }
             None => ElementType::Intrinsic(type_.map_or(Type::Other, type_of)),
         };

@@ -70,23 +70,25 @@ impl Entry for RequirementsEntry<'_> {
 
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
-        let listed = RequirementLine::all(&self.requirements);
-        let texts: Vec<String> = listed.iter().map(RequirementLine::condition).collect();
+        let requirement_lines = RequirementLine::all(&self.requirements);
+        let texts: Vec<String> = requirement_lines.iter().map(RequirementLine::condition).collect();
         let width = texts.iter().map(|text| text.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
-        let line = |(text, one): (&String, &RequirementLine<'_>)| {
+        let line = |(text, requirement_line): (&String, &RequirementLine<'_>)| {
             let padding = " ".repeat(width.saturating_sub(text.chars().count()));
-            format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", one.source())
+            format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", requirement_line.source())
         };
-        let undecided = self.undecided.iter().map(|one| format!("{faint}={faint:#} {}", source_of_undecided(one)));
-        texts.iter().zip(&listed).map(line).chain(undecided).collect()
+        let undecided =
+            self.undecided.iter().map(|failure| format!("{faint}={faint:#} {}", source_of_undecided(failure)));
+        texts.iter().zip(&requirement_lines).map(line).chain(undecided).collect()
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let name = &self.procedure.name;
-        let listed = RequirementLine::all(&self.requirements);
-        let sentences = listed.iter().map(|one| format!("{name} requires {}  {}", one.condition(), one.source()));
+        let requirement_lines = RequirementLine::all(&self.requirements);
+        let sentences =
+            requirement_lines.iter().map(|line| format!("{name} requires {}  {}", line.condition(), line.source()));
         let undecided = self.undecided.iter();
-        let undecided = undecided.map(|one| format!("{name} requires what is {}", source_of_undecided(one)));
+        let undecided = undecided.map(|failure| format!("{name} requires what is {}", source_of_undecided(failure)));
         sentences.chain(undecided).map(|sentence| (self.procedure.span, sentence)).collect()
     }
 
@@ -155,11 +157,11 @@ struct RequirementRecord<'p> {
 
 impl<'p> RequirementRecord<'p> {
     fn new(requirement: &'p Requirement, inputs: &GlobalInputs) -> Self {
-        let shown = requirement.shown();
+        let visible_condition = requirement.shown();
         let unknown = requirement.condition.unknown();
         RequirementRecord {
-            text: text(&shown),
-            condition: ConditionRecord::new(&shown),
+            text: text(&visible_condition),
+            condition: ConditionRecord::new(&visible_condition),
             at: PlaceRecord::new(&requirement.at),
             message: requirement.message.as_deref(),
             via: requirement.via.iter().map(PlaceRecord::new).collect(),
@@ -189,12 +191,12 @@ struct GivenUpRecord<'p> {
 }
 
 impl<'p> GivenUpRecord<'p> {
-    fn new(one: &'p Undecided) -> Self {
+    fn new(undecided: &'p Undecided) -> Self {
         GivenUpRecord {
-            at: PlaceRecord::new(&one.at),
-            message: one.message.as_deref(),
-            via: one.via.iter().map(PlaceRecord::new).collect(),
-            reason: one.reason.text(),
+            at: PlaceRecord::new(&undecided.at),
+            message: undecided.message.as_deref(),
+            via: undecided.via.iter().map(PlaceRecord::new).collect(),
+            reason: undecided.reason.text(),
         }
     }
 }
@@ -222,7 +224,7 @@ struct PlaceRecord {
 }
 
 impl PlaceRecord {
-    fn new(of: &SourceLocation) -> Self {
-        PlaceRecord { path: path_text(&of.file), line: of.line, column: of.column }
+    fn new(location: &SourceLocation) -> Self {
+        PlaceRecord { path: path_text(&location.file), line: location.line, column: location.column }
     }
 }

@@ -24,7 +24,8 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
     let is_meant_to_stop = outcome.procedure.only_reports && outcome.never_returns;
     for call in &outcome.failing_calls {
         // An error handler may do more than report: it may count warnings, or return a status if asked to.
-        let raises_error = call.has_message && call.requirements.iter().any(|it| it.condition.is_logical(false));
+        let raises_error =
+            call.has_message && call.requirements.iter().any(|requirement| requirement.condition.is_logical(false));
         let is_intended =
             if call.is_conditional { call.is_report || raises_error } else { is_meant_to_stop && raises_error };
         if is_intended || call.is_unavoidable {
@@ -53,7 +54,9 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
         let mut finding = Finding::new(&rules::NEVER_RETURNS, location.clone(), message);
         finding.concerns(name);
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
-        finding.notes.extend(outcome.procedure.requirements.iter().map(|one| Note::Remark(needed(one))));
+        finding
+            .notes
+            .extend(outcome.procedure.requirements.iter().map(|requirement| Note::Remark(needed(requirement))));
         findings.push(finding);
     }
     findings
@@ -63,16 +66,16 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
 fn needed(requirement: &Requirement) -> String {
     let text = backward::text::text(&requirement.shown());
     let message = requirement.message.as_ref().map(|message| format!(" \"{message}\"")).unwrap_or_default();
-    let need = match requirement.condition.kind() {
+    let description = match requirement.condition.kind() {
         Kind::Logical(false) => "stops".to_owned(),
         _ => format!("requires {text}, or stops"),
     };
-    format!("{need} at {}{message}", place(&requirement.at))
+    format!("{description} at {}{message}", place(&requirement.at))
 }
 
 /// Formats a location as `file:line`.
-pub(super) fn place(at: &SourceLocation) -> String {
-    format!("{}:{}", at.file.display(), at.line)
+pub(super) fn place(location: &SourceLocation) -> String {
+    format!("{}:{}", location.file.display(), location.line)
 }
 
 /// Reports the dummy arguments that have a requirement but are not mentioned in the procedure's comments.
@@ -80,12 +83,12 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fi
     let mut findings = Vec::new();
     let Some(opening) = tree.units[unit].opening else { return findings };
     let mut comments: Option<String> = None;
-    for (at, dummy) in outcome.procedure.dummies.iter().enumerate() {
-        let root = VariableRoot::Dummy(u32::try_from(at).unwrap_or(u32::MAX));
-        let of_dummy = |requirement: &&Requirement| {
+    for (position, dummy) in outcome.procedure.dummies.iter().enumerate() {
+        let root = VariableRoot::Dummy(u32::try_from(position).unwrap_or(u32::MAX));
+        let concerns_dummy = |requirement: &&Requirement| {
             requirement.condition.unknown().is_none() && requirement.condition.mentions(&root)
         };
-        let Some(requirement) = outcome.procedure.requirements.iter().find(of_dummy) else { continue };
+        let Some(requirement) = outcome.procedure.requirements.iter().find(concerns_dummy) else { continue };
         let comments = comments.get_or_insert_with(|| comments_of(tree, unit));
         let is_mentioned = comments
             .split(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_'))
@@ -105,11 +108,11 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fi
 
 /// Returns the comments in a unit and directly above it, in lower case.
 fn comments_of(tree: &Tree, unit: UnitId) -> String {
-    let of = &tree.units[unit];
-    let (first, last) = (of.opening.unwrap_or(of.first), of.last);
+    let program_unit = &tree.units[unit];
+    let (first, last) = (program_unit.opening.unwrap_or(program_unit.first), program_unit.last);
     let before = first.index().checked_sub(1).map(|before| tree.statements.as_raw_slice()[before].span.end);
     let span = Span::new(before.unwrap_or(0), tree.statements[last].span.end);
-    let inside = tree.source.comments.iter().filter(|comment| span.encloses(comment.span));
-    let texts = inside.map(|comment| String::from_utf8_lossy(tree.source.texts.bytes(comment.span)).to_lowercase());
+    let comments = tree.source.comments.iter().filter(|comment| span.encloses(comment.span));
+    let texts = comments.map(|comment| String::from_utf8_lossy(tree.source.texts.bytes(comment.span)).to_lowercase());
     texts.collect::<Vec<_>>().join("\n")
 }

@@ -30,18 +30,22 @@ impl RequirementSelection {
     pub fn entries<'p>(&self, outcome: &'p RequiresOutcome) -> (Vec<RequirementsEntry<'p>>, RequirementCounts) {
         let inputs = &*outcome.inputs;
         let passed_on = passed_on(&outcome.procedures, inputs);
-        let is_wanted = |it: &&ProcedureRequirements| self.entry.as_ref().is_none_or(|entry| *entry == it.name);
+        let is_wanted =
+            |procedure: &&ProcedureRequirements| self.entry.as_ref().is_none_or(|entry| *entry == procedure.name);
         let (mut entries, mut counts) = (Vec::new(), RequirementCounts::default());
         for procedure in outcome.procedures.iter().filter(is_wanted) {
             let is_listed = self.entry.is_some() || self.inner_procedures || procedure.is_outermost;
             let mut requirements = Vec::new();
             for requirement in &procedure.requirements {
-                let Requirement { condition, at, via, .. } = requirement;
+                let Requirement { condition, at: location, via: call_chain, .. } = requirement;
                 let is_actionable = inputs.is_actionable(condition);
                 // A check of a namelist concerns the user, even if it becomes approximate in the callers.
-                let is_only_here =
-                    || is_actionable && inputs.uses_namelist(condition) && !passed_on.contains(&(at, via.as_slice()));
-                if !is_listed && !is_only_here() {
+                let is_uncovered_namelist_check = || {
+                    is_actionable
+                        && inputs.uses_namelist(condition)
+                        && !passed_on.contains(&(location, call_chain.as_slice()))
+                };
+                if !is_listed && !is_uncovered_namelist_check() {
                     continue;
                 }
                 if is_actionable || self.all {
@@ -66,9 +70,11 @@ impl RequirementSelection {
 /// Returns the failure points, each with its chain of calls, that an actionable requirement of a caller already covers.
 fn passed_on<'p>(procedures: &'p [ProcedureRequirements], inputs: &GlobalInputs) -> FxHashSet<FailurePath<'p>> {
     let mut paths = FxHashSet::default();
-    for Requirement { condition, at, via, .. } in procedures.iter().flat_map(|procedure| &procedure.requirements) {
+    for Requirement { condition, at: location, via: call_chain, .. } in
+        procedures.iter().flat_map(|procedure| &procedure.requirements)
+    {
         if inputs.is_actionable(condition) {
-            paths.extend((1..=via.len()).map(|calls| (at, &via[calls..])));
+            paths.extend((1..=call_chain.len()).map(|calls| (location, &call_chain[calls..])));
         }
     }
     paths

@@ -36,7 +36,7 @@ impl<'p> RequirementLine<'p> {
     /// Groups requirements into printed lines. The lines are ordered by their first requirement.
     pub(super) fn all(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
-        let mut known: HashMap<Key<'_>, usize> = HashMap::new();
+        let mut line_indices: HashMap<Key<'_>, usize> = HashMap::new();
         for &requirement in requirements {
             let formula = requirement.shown();
             let condition = format!("{}{}", text(&formula), left_out(&requirement.condition, &formula));
@@ -46,8 +46,8 @@ impl<'p> RequirementLine<'p> {
             let parts = parts(&formula);
             let key =
                 (is_exact, is_printed.then(|| condition.clone()), &requirement.at, requirement.message.as_deref());
-            let at = *known.entry(key).or_insert(lines.len());
-            match lines.get_mut(at) {
+            let index = *line_indices.entry(key).or_insert(lines.len());
+            match lines.get_mut(index) {
                 Some(line) => {
                     line.requirements.push(requirement);
                     line.parts = *line.parts.start().min(&parts)..=*line.parts.end().max(&parts);
@@ -69,8 +69,9 @@ impl<'p> RequirementLine<'p> {
         if let Some(condition) = &self.condition {
             return condition.clone();
         }
-        let (least, most) = (self.parts.start(), self.parts.end());
-        let parts = if least == most { format!("{least} terms") } else { format!("{least} to {most} terms") };
+        let (minimum, maximum) = (self.parts.start(), self.parts.end());
+        let parts =
+            if minimum == maximum { format!("{minimum} terms") } else { format!("{minimum} to {maximum} terms") };
         match self.requirements.len() {
             1 => format!("a condition that is too long to print ({parts}), see --format json"),
             count => format!("{count} conditions that are too long to print ({parts}), see --format json"),
@@ -80,37 +81,38 @@ impl<'p> RequirementLine<'p> {
     /// Formats the part of the line after the condition: whether the condition is exact, and the failure's location,
     /// message and call paths.
     pub(super) fn source(&self) -> String {
-        let Some(Requirement { condition, at, message, via, .. }) = self.requirements.first() else {
+        let Some(Requirement { condition, at: location, message, via: call_chain, .. }) = self.requirements.first()
+        else {
             return String::new();
         };
         let unknown = condition.unknown();
         let exactness = if unknown.is_some() { "approx." } else { "exact" };
-        let mut text = format!("{exactness:7} {}", failing_place(at, message.as_deref(), via));
+        let mut text = format!("{exactness:7} {}", failing_place(location, message.as_deref(), call_chain));
         match self.requirements.len() - 1 {
             0 => {}
             1 => text += " and one other path",
-            others => text += &format!(" and {others} other paths"),
+            other_count => text += &format!(" and {other_count} other paths"),
         }
         if let Some(unknown) = unknown {
-            let what = match unknown.shown.is_empty() {
+            let effect = match unknown.shown.is_empty() {
                 true => "decides the path".to_owned(),
                 false => format!("may change '{}'", unknown.shown),
             };
             let line = unknown.place.line;
-            match unknown.place.file == at.file {
-                true => text += &format!("  (line {line} {what})"),
-                false => text += &format!("  ({} {what})", place(&unknown.place)),
+            match unknown.place.file == location.file {
+                true => text += &format!("  (line {line} {effect})"),
+                false => text += &format!("  ({} {effect})", place(&unknown.place)),
             }
         }
         text
     }
 }
 
-/// Returns the suffix ` .or. ?` or ` .and. ?` if `shown` omits operands of `condition`, and otherwise an empty string.
-fn left_out(condition: &Formula, shown: &Formula) -> &'static str {
+/// Returns the suffix ` .or. ?` or ` .and. ?` if `visible_condition` omits operands of `condition`, and otherwise an empty string.
+fn left_out(condition: &Formula, visible_condition: &Formula) -> &'static str {
     match condition.kind() {
-        Kind::Any(_) if condition != shown => " .or. ?",
-        Kind::All(_) if condition != shown => " .and. ?",
+        Kind::Any(_) if condition != visible_condition => " .or. ?",
+        Kind::All(_) if condition != visible_condition => " .and. ?",
         _ => "",
     }
 }
@@ -127,19 +129,19 @@ fn parts(condition: &Formula) -> usize {
 }
 
 /// Returns the location, message, call path and reason of an undecided failure point.
-pub(super) fn source_of_undecided(one: &Undecided) -> String {
-    let Undecided { at, message, via, reason } = one;
-    format!("undecided  {}  ({})", failing_place(at, message.as_deref(), via), reason.text())
+pub(super) fn source_of_undecided(undecided: &Undecided) -> String {
+    let Undecided { at: location, message, via: call_chain, reason } = undecided;
+    format!("undecided  {}  ({})", failing_place(location, message.as_deref(), call_chain), reason.text())
 }
 
 /// Formats a failure point, its message, and the calls that lead to it.
-fn failing_place(at: &SourceLocation, message: Option<&str>, via: &[SourceLocation]) -> String {
-    let mut text = place(at);
+fn failing_place(location: &SourceLocation, message: Option<&str>, call_chain: &[SourceLocation]) -> String {
+    let mut text = place(location);
     if let Some(message) = message {
         text += &format!("  \"{message}\"");
     }
-    if !via.is_empty() {
-        let calls: Vec<String> = via.iter().map(place).collect();
+    if !call_chain.is_empty() {
+        let calls: Vec<String> = call_chain.iter().map(place).collect();
         text += &format!("  via {}", calls.join(", "));
     }
     text

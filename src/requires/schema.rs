@@ -28,35 +28,36 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
         }
     }
     for (name, variables) in groups {
-        let mut inside = Map::new();
+        let mut group_properties = Map::new();
         for (variable, type_) in variables {
-            let mut of = type_schema(type_);
-            if let (Some(default), Value::Object(of)) = (names.default(name, variable), &mut of) {
-                of.insert("default".to_owned(), default);
+            let mut variable_schema = type_schema(type_);
+            if let (Some(default), Value::Object(keywords)) = (names.default(name, variable), &mut variable_schema) {
+                keywords.insert("default".to_owned(), default);
             }
-            inside.insert(variable.clone(), of);
+            group_properties.insert(variable.clone(), variable_schema);
         }
-        properties.insert(name.clone(), json!({ "type": "object", "properties": inside }));
+        properties.insert(name.clone(), json!({ "type": "object", "properties": group_properties }));
         required.push(name.clone().into());
     }
-    let included = procedure.requirements.iter().filter(|one| approximate || one.condition.unknown().is_none());
+    let included =
+        procedure.requirements.iter().filter(|requirement| approximate || requirement.condition.unknown().is_none());
     let conditions: Vec<Value> = included.map(|requirement| names.requirement(requirement)).collect();
-    let mut made = json!({
+    let mut document = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": procedure.name,
         "type": "object",
         "properties": properties,
         "required": required,
     });
-    if let (false, Value::Object(made)) = (conditions.is_empty(), &mut made) {
-        made.insert("allOf".to_owned(), conditions.into());
+    if let (false, Value::Object(keywords)) = (conditions.is_empty(), &mut document) {
+        keywords.insert("allOf".to_owned(), conditions.into());
     }
-    made
+    document
 }
 
 /// Returns the JSON Schema of a Fortran type.
-fn type_schema(of: &SchemaType) -> Value {
-    let mut made = match &of.base {
+fn type_schema(schema_type: &SchemaType) -> Value {
+    let mut schema = match &schema_type.base {
         ElementType::Intrinsic(Type::Integer(_)) => json!({ "type": "integer" }),
         ElementType::Intrinsic(Type::Real(_)) => json!({ "type": "number" }),
         ElementType::Intrinsic(Type::Logical) => json!({ "type": "boolean" }),
@@ -69,13 +70,13 @@ fn type_schema(of: &SchemaType) -> Value {
         }
     };
     // The first dimension is the outermost array.
-    for extent in of.extents.iter().rev() {
-        made = json!({ "type": "array", "items": made });
-        if let (Some(extent), Value::Object(made)) = (extent, &mut made) {
-            made.insert("maxItems".to_owned(), (*extent).into());
+    for extent in schema_type.extents.iter().rev() {
+        schema = json!({ "type": "array", "items": schema });
+        if let (Some(extent), Value::Object(keywords)) = (extent, &mut schema) {
+            keywords.insert("maxItems".to_owned(), (*extent).into());
         }
     }
-    made
+    schema
 }
 
 /// Maps a procedure's variables to property names in the JSON document that the schema describes.
@@ -103,19 +104,19 @@ impl PropertyNames<'_> {
                 None => left.push(part.clone()),
             }
         }
-        let mut made = match schemas.len() {
+        let mut schema = match schemas.len() {
             1 => schemas.remove(0),
             0 => json!({}),
             _ => json!({ "allOf": schemas }),
         };
-        if let Value::Object(made) = &mut made {
+        if let Value::Object(keywords) = &mut schema {
             let message = requirement.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
-            made.insert("description".to_owned(), format!("{}{message}", text(&condition)).into());
+            keywords.insert("description".to_owned(), format!("{}{message}", text(&condition)).into());
             if !left.is_empty() {
-                made.insert("x-requires".to_owned(), text(&all(left)).into());
+                keywords.insert("x-requires".to_owned(), text(&all(left)).into());
             }
         }
-        made
+        schema
     }
 
     /// Converts a condition to a JSON Schema, or returns `None` if no schema keyword can express the condition.
@@ -126,14 +127,14 @@ impl PropertyNames<'_> {
             Kind::Logical(false) => Some(json!({ "not": {} })),
             Kind::All(parts) => {
                 // An omitted part counts as true.
-                let said: Vec<Value> = parts.iter().filter_map(|part| self.schema(part, is_alternative)).collect();
-                (!said.is_empty()).then(|| json!({ "allOf": said }))
+                let schemas: Vec<Value> = parts.iter().filter_map(|part| self.schema(part, is_alternative)).collect();
+                (!schemas.is_empty()).then(|| json!({ "allOf": schemas }))
             }
             Kind::Any(parts) => self.alternatives(parts),
             Kind::Equivalent(left, right) => {
-                let both = all([left.clone(), right.clone()]);
-                let neither = all([not(left), not(right)]);
-                self.schema(&any([both, neither]), is_alternative)
+                let both_true = all([left.clone(), right.clone()]);
+                let both_false = all([not(left), not(right)]);
+                self.schema(&any([both_true, both_false]), is_alternative)
             }
             Kind::Not(inner) => match inner.kind() {
                 Kind::Call(name, arguments) if &**name == "present" => {
@@ -151,7 +152,7 @@ impl PropertyNames<'_> {
                 let section = crate::backward::as_section(counter, body)?;
                 self.elements(&section)
             }
-            Kind::Compare(of, left, right) => self.comparison(*of, left, right, is_alternative),
+            Kind::Compare(relation, left, right) => self.comparison(*relation, left, right, is_alternative),
             Kind::Value(_) | Kind::Input(_) | Kind::Component(..) => {
                 self.value(condition, json!({ "const": true }), is_alternative, |value| value.is_logical(true))
             }
@@ -170,29 +171,36 @@ impl PropertyNames<'_> {
 
     /// Converts a disjunction to JSON Schema, merging the alternatives that compare one value with strings.
     fn alternatives(&self, parts: &[Formula]) -> Option<Value> {
-        let mut said: Vec<Value> = Vec::new();
-        let mut met: Vec<Formula> = Vec::new();
+        let mut schemas: Vec<Value> = Vec::new();
+        let mut merged_values: Vec<Formula> = Vec::new();
         for part in parts {
             if let Some(value) = equal_constant(part) {
-                if met.contains(value) {
+                if merged_values.contains(value) {
                     continue;
                 }
-                let same: Vec<&Formula> = parts.iter().filter(|other| equal_constant(other) == Some(value)).collect();
-                if same.len() > 1 {
-                    met.push(value.clone());
-                    let constants: Option<Vec<Value>> = same.iter().map(|part| right_constant(part)).collect();
-                    let holds = |default: &Formula| same.iter().any(|part| holds_for(part, default));
-                    said.push(self.value(value, json!({ "enum": constants? }), true, holds)?);
+                let equalities: Vec<&Formula> =
+                    parts.iter().filter(|candidate| equal_constant(candidate) == Some(value)).collect();
+                if equalities.len() > 1 {
+                    merged_values.push(value.clone());
+                    let constants: Option<Vec<Value>> = equalities.iter().map(|part| right_constant(part)).collect();
+                    let is_satisfied_by = |default: &Formula| equalities.iter().any(|part| holds_for(part, default));
+                    schemas.push(self.value(value, json!({ "enum": constants? }), true, is_satisfied_by)?);
                     continue;
                 }
             }
-            said.push(self.schema(part, true)?);
+            schemas.push(self.schema(part, true)?);
         }
-        Some(if said.len() == 1 { said.remove(0) } else { json!({ "anyOf": said }) })
+        Some(if schemas.len() == 1 { schemas.remove(0) } else { json!({ "anyOf": schemas }) })
     }
 
-    fn comparison(&self, of: SignedRelation, left: &Formula, right: &Formula, is_alternative: bool) -> Option<Value> {
-        let relation = of.without_nan();
+    fn comparison(
+        &self,
+        signed_relation: SignedRelation,
+        left: &Formula,
+        right: &Formula,
+        is_alternative: bool,
+    ) -> Option<Value> {
+        let relation = signed_relation.without_nan();
         if let Kind::Call(name, arguments) = left.kind() {
             return self.comparison_of_call(relation, name, arguments, right, is_alternative);
         }
@@ -206,8 +214,9 @@ impl PropertyNames<'_> {
             RelationalOperator::Greater => json!({ "exclusiveMinimum": constant }),
             RelationalOperator::GreaterEqual => json!({ "minimum": constant }),
         };
-        let holds = |default: &Formula| build::comparison(of, default.clone(), right.clone()).is_logical(true);
-        self.value(left, schema, is_alternative, holds)
+        let is_satisfied_by =
+            |default: &Formula| build::comparison(signed_relation, default.clone(), right.clone()).is_logical(true);
+        self.value(left, schema, is_alternative, is_satisfied_by)
     }
 
     /// Converts a comparison such as `size(a) > 2`, between an intrinsic function and a number, to a JSON Schema.
@@ -221,19 +230,25 @@ impl PropertyNames<'_> {
     ) -> Option<Value> {
         let [operand] = arguments else { return None };
         let compare = |relation, bound: Formula| build::compare(relation, operand.clone(), bound);
-        let least = || build::negative(right.clone());
+        let negated_bound = || build::negative(right.clone());
         let items = |relation| {
             let mask = Formula::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
             self.elements(&mask)
         };
         match (name, relation) {
             ("abs", RelationalOperator::Less | RelationalOperator::LessEqual) => {
-                let other = relation.reversed();
-                self.schema(&all([compare(relation, right.clone()), compare(other, least())]), is_alternative)
+                let reversed_relation = relation.reversed();
+                self.schema(
+                    &all([compare(relation, right.clone()), compare(reversed_relation, negated_bound())]),
+                    is_alternative,
+                )
             }
             ("abs", RelationalOperator::Greater | RelationalOperator::GreaterEqual) => {
-                let other = relation.reversed();
-                self.schema(&any([compare(relation, right.clone()), compare(other, least())]), is_alternative)
+                let reversed_relation = relation.reversed();
+                self.schema(
+                    &any([compare(relation, right.clone()), compare(reversed_relation, negated_bound())]),
+                    is_alternative,
+                )
             }
             ("minval", RelationalOperator::Greater | RelationalOperator::GreaterEqual)
             | ("maxval", RelationalOperator::Less | RelationalOperator::LessEqual) => items(relation),
@@ -253,13 +268,13 @@ impl PropertyNames<'_> {
         keys: [&str; 2],
     ) -> Option<Value> {
         let bound = right.as_integer()?;
-        let [least, most] = keys;
+        let [minimum_key, maximum_key] = keys;
         let schema = match relation {
-            RelationalOperator::Equal => json!({ least: bound.max(0), most: bound.max(0) }),
-            RelationalOperator::Less => json!({ most: (bound - 1).max(0) }),
-            RelationalOperator::LessEqual => json!({ most: bound.max(0) }),
-            RelationalOperator::Greater => json!({ least: (bound + 1).max(0) }),
-            RelationalOperator::GreaterEqual => json!({ least: bound.max(0) }),
+            RelationalOperator::Equal => json!({ minimum_key: bound.max(0), maximum_key: bound.max(0) }),
+            RelationalOperator::Less => json!({ maximum_key: (bound - 1).max(0) }),
+            RelationalOperator::LessEqual => json!({ maximum_key: bound.max(0) }),
+            RelationalOperator::Greater => json!({ minimum_key: (bound + 1).max(0) }),
+            RelationalOperator::GreaterEqual => json!({ minimum_key: bound.max(0) }),
             RelationalOperator::NotEqual => return None,
         };
         self.value(operand, schema, false, |_| false)
@@ -267,15 +282,16 @@ impl PropertyNames<'_> {
 
     /// Converts a condition on each element of a whole array to a schema.
     fn elements(&self, mask: &Formula) -> Option<Value> {
-        let Kind::Compare(of, left, right) = mask.kind() else { return None };
-        let is_whole = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
+        let Kind::Compare(relation, left, right) = mask.kind() else { return None };
+        let is_whole_dimension =
+            |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
         let array = match left.kind() {
-            Kind::Element(array, subscripts) if subscripts.iter().all(is_whole) => array,
+            Kind::Element(array, subscripts) if subscripts.iter().all(is_whole_dimension) => array,
             _ => left,
         };
         let path = self.path(array)?;
         let element = constant(right, left.type_())?;
-        let mut schema = match of.without_nan() {
+        let mut schema = match relation.without_nan() {
             RelationalOperator::Equal => json!({ "const": element }),
             RelationalOperator::NotEqual => json!({ "not": { "const": element } }),
             RelationalOperator::Less => json!({ "exclusiveMaximum": element }),
@@ -295,11 +311,11 @@ impl PropertyNames<'_> {
         value: &Formula,
         schema: Value,
         is_alternative: bool,
-        holds: impl Fn(&Formula) -> bool,
+        is_satisfied_by: impl Fn(&Formula) -> bool,
     ) -> Option<Value> {
         let path = self.path(value)?;
-        let breaks = path.default.as_ref().is_some_and(|default| !holds(default));
-        Some(nested_schema(&path.steps, schema, is_alternative && breaks))
+        let is_violated_by_default = path.default.as_ref().is_some_and(|default| !is_satisfied_by(default));
+        Some(nested_schema(&path.steps, schema, is_alternative && is_violated_by_default))
     }
 
     /// Returns the path of a variable in the JSON document, or `None` if the document does not contain the variable.
@@ -328,41 +344,41 @@ impl PropertyNames<'_> {
 
     /// Returns the default value of a namelist variable.
     fn default(&self, group: &str, variable: &str) -> Option<Value> {
-        let mut found = None;
+        let mut default_value = None;
         for requirement in &self.procedure.requirements {
             requirement.condition.any_node(&mut |node| {
                 if let Kind::Input(input) = node.kind()
                     && *input.group == *group
-                    && matches!(input.variable.kind(), Kind::Value(of) if &*of.name == variable)
+                    && matches!(input.variable.kind(), Kind::Value(candidate) if &*candidate.name == variable)
                     && input.variable.rank() == 0
                 {
-                    found = constant(&input.before, input.variable.type_());
+                    default_value = constant(&input.before, input.variable.type_());
                 }
-                found.is_some()
+                default_value.is_some()
             });
         }
-        found
+        default_value
     }
 }
 
 /// Nests a schema inside objects along a path. `is_required` is true if the last property must be present.
 fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
-    let mut made = schema;
+    let mut result = schema;
     for (number, step) in steps.iter().enumerate().rev() {
-        let mut object = json!({ "properties": { step: made } });
+        let mut object = json!({ "properties": { step: result } });
         if let (true, Value::Object(object)) = (is_required && number + 1 == steps.len(), &mut object) {
             object.insert("required".to_owned(), json!([step]));
         }
-        made = object;
+        result = object;
     }
-    made
+    result
 }
 
 /// Returns `x` if a condition has the form `x == constant`.
 fn equal_constant(condition: &Formula) -> Option<&Formula> {
     match condition.kind() {
-        Kind::Compare(of, left, right)
-            if of.without_nan() == RelationalOperator::Equal && build::is_constant(right) =>
+        Kind::Compare(relation, left, right)
+            if relation.without_nan() == RelationalOperator::Equal && build::is_constant(right) =>
         {
             Some(left)
         }
@@ -377,14 +393,14 @@ fn right_constant(condition: &Formula) -> Option<Value> {
 
 /// Returns whether a comparison with a constant is true after its left operand is replaced by `value`.
 fn holds_for(condition: &Formula, value: &Formula) -> bool {
-    let Kind::Compare(of, _, right) = condition.kind() else { return false };
-    build::comparison(*of, value.clone(), right.clone()).is_logical(true)
+    let Kind::Compare(relation, _, right) = condition.kind() else { return false };
+    build::comparison(*relation, value.clone(), right.clone()).is_logical(true)
 }
 
 /// Converts a constant to JSON, for comparison with a value of the given type. A single-precision number becomes the
 /// shortest decimal that converts back to the same number, so that `0.1` in the source equals `0.1` in the input.
-fn constant(of: &Formula, type_: Type) -> Option<Value> {
-    match of.kind() {
+fn constant(formula: &Formula, type_: Type) -> Option<Value> {
+    match formula.kind() {
         Kind::Integer(value) => Some((*value).into()),
         Kind::Logical(value) => Some((*value).into()),
         Kind::Text(value) => Some(value.to_string().into()),
@@ -393,10 +409,10 @@ fn constant(of: &Formula, type_: Type) -> Option<Value> {
     }
 }
 
-fn real(of: Real, type_: Type) -> f64 {
-    if type_ == Type::Real(4) && of.kind == 4 {
-        (of.value() as f32).to_string().parse().unwrap_or(of.value())
+fn real(number: Real, type_: Type) -> f64 {
+    if type_ == Type::Real(4) && number.kind == 4 {
+        (number.value() as f32).to_string().parse().unwrap_or(number.value())
     } else {
-        of.value()
+        number.value()
     }
 }

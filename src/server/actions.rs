@@ -38,9 +38,10 @@ pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeActi
     let computations = || subject.outcome.computations.iter();
     for computation in computations().filter(|computation| touches(&computation.location)) {
         actions.extend(insert(subject, "Insert the inferred specification", std::iter::once(computation)));
-        let of_unit = computations().filter(|other| other.unit == computation.unit && other.is_annotated_by_default);
+        let unit_computations =
+            computations().filter(|candidate| candidate.unit == computation.unit && candidate.is_annotated_by_default);
         let title = format!("Insert the inferred specifications of '{}'", computation.unit);
-        actions.extend(insert(subject, &title, of_unit));
+        actions.extend(insert(subject, &title, unit_computations));
     }
     let mut seen = Vec::new();
     actions.retain(|action| !seen.contains(action) && (seen.push(action.clone()), true).1);
@@ -49,7 +50,7 @@ pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeActi
 
 fn of_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
     let mut actions = Vec::new();
-    for suggestion in finding.suggestions.iter().filter(|one| one.location.path == subject.path) {
+    for suggestion in finding.suggestions.iter().filter(|suggestion| suggestion.location.path == subject.path) {
         let object = if subject.document.is_fortran { "the code " } else { "" };
         let title = format!("Change {object}to '{}'", suggestion.replacement);
         let range = subject.places.range(&suggestion.location);
@@ -92,7 +93,7 @@ fn insert<'c>(
     computations: impl Iterator<Item = &'c AssistedComputation>,
 ) -> Option<CodeAction> {
     let insertions = computations.flat_map(|computation| &computation.insertions);
-    let edits: Vec<TextEdit> = insertions.map(|one| insertion(subject.places, one)).collect();
+    let edits: Vec<TextEdit> = insertions.map(|line_insertion| insertion(subject.places, line_insertion)).collect();
     let kind = Some(CodeActionKind::RefactorRewrite);
     (!edits.is_empty()).then(|| CodeAction { kind, ..action(subject, title.to_owned(), edits) })
 }
@@ -104,16 +105,16 @@ fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> C
 }
 
 /// Converts a line insertion to an edit.
-pub(super) fn insertion(places: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
+pub(super) fn insertion(positions: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
     let LineInsertion { before_line, text } = insertion;
-    line_change(places, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
+    line_change(positions, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
 }
 
 /// Converts a replacement of whole lines to an edit.
-fn line_change(places: &PositionMap<'_>, change: &LineChange) -> TextEdit {
-    let at = |line: u32| -> Position { places.line_start(line) };
-    let range = Range { start: at(change.first_line), end: at(change.first_line + change.line_count) };
-    let end = places.line_end();
+fn line_change(positions: &PositionMap<'_>, change: &LineChange) -> TextEdit {
+    let line_start = |line: u32| -> Position { positions.line_start(line) };
+    let range = Range { start: line_start(change.first_line), end: line_start(change.first_line + change.line_count) };
+    let end = positions.line_end();
     let lines: Vec<String> =
         change.lines.iter().map(|line| format!("{}{end}", String::from_utf8_lossy(line))).collect();
     TextEdit { range, new_text: lines.concat() }

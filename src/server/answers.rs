@@ -31,31 +31,31 @@ const NAMELIST_REQUESTS: [&str; 3] = ["textDocument/completion", "textDocument/h
 pub(super) fn answer(
     request: Request,
     path: &Path,
-    known: &DocumentAnalysis,
+    analysis: &DocumentAnalysis,
     session: &Session<'_, Assist>,
     board: &Board,
 ) -> Response {
-    if !known.document.is_fortran && NAMELIST_REQUESTS.contains(&request.method.as_str()) {
+    if !analysis.document.is_fortran && NAMELIST_REQUESTS.contains(&request.method.as_str()) {
         let (catalogue, files) = (board.namelists.catalogue(), &session.project().options().files);
-        return answer_in_namelist(request, &known.document.text, catalogue.as_deref(), files);
+        return answer_in_namelist(request, &analysis.document.text, catalogue.as_deref(), files);
     }
-    let places = PositionMap::new(&known.document.text);
-    let outcome = &known.outcome;
-    let regions = || RegionNavigator { path, uri: &known.document.uri, outcome, places: &places, session };
+    let positions = PositionMap::new(&analysis.document.text);
+    let outcome = &analysis.outcome;
+    let regions = || RegionNavigator { path, uri: &analysis.document.uri, outcome, places: &positions, session };
     match request.method.as_str() {
         "textDocument/hover" => respond(request, |parameters: HoverParams| {
-            let at = places.line_column(parameters.text_document_position_params.position);
-            let view = session.project().view(path, known.document.text.as_bytes());
-            Ok(hover(outcome, &array_axes(&view, &board.axes()), path, &places, at))
+            let cursor = positions.line_column(parameters.text_document_position_params.position);
+            let view = session.project().view(path, analysis.document.text.as_bytes());
+            Ok(hover(outcome, &array_axes(&view, &board.axes()), path, &positions, cursor))
         }),
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
-            let background = &board.background_findings(path, &known.document);
-            let subject = ActionContext { document: &known.document, path, places: &places, outcome, background };
+            let background = &board.background_findings(path, &analysis.document);
+            let subject = ActionContext { document: &analysis.document, path, places: &positions, outcome, background };
             let mut actions = actions::actions(&subject, parameters.range);
-            if let Some(only) = parameters.context.only {
+            if let Some(requested_kinds) = parameters.context.only {
                 let is_wanted = |kind: &gen_lsp_types::CodeActionKind| {
                     let kind = kind.to_string();
-                    only.iter().map(ToString::to_string).any(|wanted| kind.starts_with(&wanted))
+                    requested_kinds.iter().map(ToString::to_string).any(|prefix| kind.starts_with(&prefix))
                 };
                 actions.retain(|action| action.kind.as_ref().is_some_and(is_wanted));
             }
@@ -63,10 +63,10 @@ pub(super) fn answer(
         }),
         "textDocument/completion" => respond(request, |_: CompletionParams| Ok(())),
         "textDocument/documentSymbol" => respond(request, |_: gen_lsp_types::DocumentSymbolParams| {
-            Ok(DocumentSymbolResponse::DocumentSymbolList(symbols::symbols(outcome, &places)))
+            Ok(DocumentSymbolResponse::DocumentSymbolList(symbols::symbols(outcome, &positions)))
         }),
         "textDocument/inlayHint" => respond(request, |parameters: InlayHintParams| {
-            Ok(symbols::hints(outcome, &places, parameters.range.start, parameters.range.end))
+            Ok(symbols::hints(outcome, &positions, parameters.range.start, parameters.range.end))
         }),
         "textDocument/definition" => respond(request, |parameters: DefinitionParams| {
             Ok(regions().declaration(parameters.text_document_position_params.position))
@@ -74,7 +74,7 @@ pub(super) fn answer(
         "textDocument/prepareRename" => respond(request, |parameters: PrepareRenameParams| {
             let regions = regions();
             let mention = regions.mention(parameters.text_document_position_params.position);
-            Ok(mention.map(|mention| PrepareRenameResult::Range(places.range(&mention.location))))
+            Ok(mention.map(|mention| PrepareRenameResult::Range(positions.range(&mention.location))))
         }),
         "textDocument/rename" => respond(request, |parameters: RenameParams| {
             regions::check_name(&parameters.new_name)?;

@@ -76,9 +76,9 @@ impl WaitingDocuments {
                 state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
                 continue;
             }
-            let waited = self.changed.wait_timeout(state, IDLE).unwrap_or_else(PoisonError::into_inner);
-            state = waited.0;
-            if waited.1.timed_out()
+            let wait_result = self.changed.wait_timeout(state, IDLE).unwrap_or_else(PoisonError::into_inner);
+            state = wait_result.0;
+            if wait_result.1.timed_out()
                 && !state.is_closed
                 && let Some(path) = state.documents.pop_first()
             {
@@ -222,7 +222,7 @@ impl BackgroundAnalysis<'_> {
             // The worker thread reports internal errors in the code that both threads use.
             let analyse = || catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
             let findings = self.reads.as_new_run(analyse);
-            if self.documents.get(&path).is_some_and(|now| now == document) {
+            if self.documents.get(&path).is_some_and(|current_document| current_document == document) {
                 self.board.publish_more(&path, &document, findings);
             }
         }
@@ -244,7 +244,7 @@ impl BackgroundAnalysis<'_> {
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
         if let Some(comparison) = self.comparison.as_ref().filter(|_| is_saved()) {
             match comparison.findings(path, self.project.options()) {
-                Ok(found) => findings.extend(found),
+                Ok(guard_findings) => findings.extend(guard_findings),
                 Err(error) => (self.log)(format!("{error:#}")),
             }
         }
@@ -265,7 +265,7 @@ impl BackgroundAnalysis<'_> {
     /// Validates a data file against the programs that the configuration names for it.
     fn in_data(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let (mut findings, catalogue) = (Vec::new(), self.board.namelists.catalogue());
-        for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {
+        for DataSettings { name, sources, .. } in self.data.iter().filter(|settings| settings.path == path) {
             let session: Session<'_, Inputs> = Session::prepared(Collector::new(self.project), self.inputs.clone());
             let mut plans = Vec::new();
             for source in self.project.paths().iter().filter(|source| source.starts_with(sources)) {

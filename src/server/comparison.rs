@@ -39,7 +39,7 @@ impl ProjectComparison<'_> {
         for group in guard::groups(&comparison, sides.speller()) {
             let group = group.without(&mut sides.now.allowances);
             findings.extend(group.heading.filter(|_| !group.is_harmless));
-            findings.extend(group.uses.into_iter().filter(|used| used.severity > Severity::Note));
+            findings.extend(group.uses.into_iter().filter(|finding| finding.severity > Severity::Note));
         }
         findings.retain(|finding| finding.location.path == path);
         levels.apply(&mut findings);

@@ -15,20 +15,26 @@ use super::lines::PositionMap;
 
 /// Converts the findings that are located in a document to protocol diagnostics. Findings in included files are
 /// published with those files.
-pub(super) fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
-    let here = findings.iter().filter(|finding| finding.location.path == path);
-    let (modules, others): (Vec<_>, Vec<_>) = here.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
+pub(super) fn diagnostics(
+    findings: &[Finding],
+    path: &Path,
+    uri: &Uri,
+    positions: &PositionMap<'_>,
+) -> Vec<Diagnostic> {
+    let local_findings = findings.iter().filter(|finding| finding.location.path == path);
+    let (modules, other_findings): (Vec<_>, Vec<_>) =
+        local_findings.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
     let modules = combined(&modules);
-    modules.iter().chain(others).map(|finding| diagnostic(finding, path, uri, places)).collect()
+    modules.iter().chain(other_findings).map(|finding| diagnostic(finding, path, uri, positions)).collect()
 }
 
 /// Combines the findings about missing modules into the first one, which then names each module once.
 fn combined(findings: &[&Finding]) -> Option<Finding> {
     let mut combined = (*findings.first()?).clone();
     let mut causes = BTreeSet::new();
-    for other in findings.iter().filter(|finding| causes.insert(finding.cause.clone())).skip(1) {
-        combined.remark(&other.message);
-        combined.cite(other.location.clone(), &other.message);
+    for finding in findings.iter().filter(|finding| causes.insert(finding.cause.clone())).skip(1) {
+        combined.remark(&finding.message);
+        combined.cite(finding.location.clone(), &finding.message);
     }
     Some(combined)
 }
@@ -50,37 +56,37 @@ pub(super) fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> V
         true
     };
     diagnostics.retain_mut(|diagnostic| {
-        if let Some(related) = &mut diagnostic.related_information {
-            related.retain_mut(|related| shift(&mut related.location.range));
+        if let Some(related_information) = &mut diagnostic.related_information {
+            related_information.retain_mut(|information| shift(&mut information.location.range));
         }
         shift(&mut diagnostic.range)
     });
     diagnostics
 }
 
-fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Diagnostic {
-    let here = |location: &camfort_diagnostics::Location| location.path == path;
+fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, positions: &PositionMap<'_>) -> Diagnostic {
+    let is_in_document = |location: &camfort_diagnostics::Location| location.path == path;
     // Point to the wrong subscript, and not to its whole statement.
-    let primary = finding.marks.iter().find(|mark| mark.is_primary && here(&mark.location));
+    let primary = finding.marks.iter().find(|mark| mark.is_primary && is_in_document(&mark.location));
     let location = primary.map_or(&finding.location, |mark| &mark.location);
     let mut sentences = vec![finding.message.clone()];
     sentences.extend(primary.filter(|mark| !mark.label.is_empty()).map(|mark| capitalised(&mark.label)));
     sentences.extend(finding.remarks().map(str::to_owned));
     sentences.extend(finding.inferred().map(|text| format!("Inferred: {text}")));
     sentences.extend(finding.help.as_deref().map(capitalised));
-    let related = finding.marks.iter().filter(|mark| here(&mark.location) && !mark.label.is_empty());
-    let related = related.map(|mark| DiagnosticRelatedInformation {
-        location: PlaceOfFile { uri: uri.clone(), range: places.range(&mark.location) },
+    let labelled_marks = finding.marks.iter().filter(|mark| is_in_document(&mark.location) && !mark.label.is_empty());
+    let related_information = labelled_marks.map(|mark| DiagnosticRelatedInformation {
+        location: PlaceOfFile { uri: uri.clone(), range: positions.range(&mark.location) },
         message: mark.label.clone(),
     });
     Diagnostic {
-        range: places.range(location),
+        range: positions.range(location),
         severity: Some(severity(finding.severity)),
         code: Some(Code::String(finding.rule.code.to_owned())),
         source: Some("camfort-rs".to_owned()),
         message: Message::String(sentences.join("\n")),
         tags: (finding.rule == &rules::UNUSED_ALLOW).then(|| vec![DiagnosticTag::Unnecessary]),
-        related_information: Some(related.collect()),
+        related_information: Some(related_information.collect()),
         ..Diagnostic::default()
     }
 }

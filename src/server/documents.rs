@@ -78,7 +78,7 @@ pub(super) fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
 /// Applies one change to the text of a document.
 fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
-        TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(whole) => whole.text,
+        TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(replacement) => replacement.text,
         TextDocumentContentChangeEvent::TextDocumentContentChangePartial(part) => {
             let lines = LineIndex::new(&text);
             let start = lines.offset(part.range.start);
@@ -144,8 +144,8 @@ mod tests {
             OpenDocument { uri: "file:///a.f90".into(), version: 1, text: "ä𝔸b\nc\n".into(), is_fortran: true },
         );
         let part = |line: u32, from: u32, to: u32, text: &str| {
-            let at = |character| Position { line, character };
-            let range = Range { start: at(from), end: at(to) };
+            let position = |character| Position { line, character };
+            let range = Range { start: position(from), end: position(to) };
             TextDocumentContentChangePartial::new(range, None, text.to_owned()).into()
         };
         documents.change(&path, 2, vec![part(0, 3, 4, "xy\n"), part(1, 0, 0, "z")]);

@@ -21,16 +21,16 @@ pub(super) fn hover(
     outcome: &AssistOutcome,
     axes: &[ArrayAxes],
     path: &Path,
-    places: &PositionMap<'_>,
-    at: LineColumn,
+    positions: &PositionMap<'_>,
+    cursor: LineColumn,
 ) -> Option<Hover> {
-    let here = axes.iter().filter(|array| array.location.path == path && holds(&array.location, at));
-    let axes = here.max_by_key(|array| array.location.start);
-    let (location, arrays) = subject(outcome, path, at).or_else(|| Some((&axes?.location, Vec::new())))?;
+    let arrays_at_cursor = axes.iter().filter(|array| array.location.path == path && holds(&array.location, cursor));
+    let axes = arrays_at_cursor.max_by_key(|array| array.location.start);
+    let (location, arrays) = subject(outcome, path, cursor).or_else(|| Some((&axes?.location, Vec::new())))?;
     let texts: Vec<String> = arrays.into_iter().map(array_text).chain(axes.map(axes_text)).collect();
     let value = texts.join("\n---\n\n");
     let contents = Contents::MarkupContent(MarkupContent { kind: MarkupKind::Markdown, value });
-    (!texts.is_empty()).then(|| Hover { contents, range: Some(places.range(location)) })
+    (!texts.is_empty()).then(|| Hover { contents, range: Some(positions.range(location)) })
 }
 
 /// Returns the location and the arrays of the item under the cursor. An array reference is preferred to a
@@ -38,22 +38,26 @@ pub(super) fn hover(
 fn subject<'o>(
     outcome: &'o AssistOutcome,
     path: &Path,
-    at: LineColumn,
+    cursor: LineColumn,
 ) -> Option<(&'o Location, Vec<&'o AssistedArray>)> {
     let arrays = outcome.computations.iter().flat_map(|computation| &computation.arrays);
     let reads = arrays.flat_map(|array| array.reads.iter().map(move |read| (&read.location, array)));
-    let here = reads.filter(|(location, _)| location.path == path && holds(location, at));
+    let reads_at_cursor = reads.filter(|(location, _)| location.path == path && holds(location, cursor));
     // Among nested references, the innermost one begins last.
-    let innermost = here.max_by_key(|(location, _)| location.start);
+    let innermost = reads_at_cursor.max_by_key(|(location, _)| location.start);
     if let Some((location, array)) = innermost {
         return Some((location, vec![array]));
     }
-    if let Some(written) = outcome.specifications.iter().find(|written| holds(&written.location, at)) {
-        let computation = outcome.computations.iter().find(|one| one.location == written.statement)?;
-        let is_meant = |array: &&AssistedArray| written.arrays.contains(&array.name.to_ascii_lowercase());
-        return Some((&written.location, computation.arrays.iter().filter(is_meant).collect()));
+    if let Some(specification) =
+        outcome.specifications.iter().find(|specification| holds(&specification.location, cursor))
+    {
+        let computation =
+            outcome.computations.iter().find(|computation| computation.location == specification.statement)?;
+        let is_specified = |array: &&AssistedArray| specification.arrays.contains(&array.name.to_ascii_lowercase());
+        return Some((&specification.location, computation.arrays.iter().filter(is_specified).collect()));
     }
-    let computation: &AssistedComputation = outcome.computations.iter().find(|one| holds(&one.location, at))?;
+    let computation: &AssistedComputation =
+        outcome.computations.iter().find(|computation| holds(&computation.location, cursor))?;
     Some((&computation.location, computation.arrays.iter().collect()))
 }
 

@@ -215,8 +215,8 @@ impl Listener<'_> {
         let path = path_of(&parameters.text_document.uri);
         self.queue.forget(&path);
         if let Some(uri) = self.documents.close(&path) {
-            let nothing = PublishDiagnosticsParams { uri, version: None, diagnostics: Vec::new() };
-            self.send(Notification::new("textDocument/publishDiagnostics".to_owned(), nothing).into());
+            let empty_diagnostics = PublishDiagnosticsParams { uri, version: None, diagnostics: Vec::new() };
+            self.send(Notification::new("textDocument/publishDiagnostics".to_owned(), empty_diagnostics).into());
             self.refresh([path]);
         }
     }

@@ -16,8 +16,8 @@ impl<'t> LineIndex<'t> {
     pub(super) fn new(text: &'t str) -> Self {
         let bytes = text.as_bytes();
         let ends = memchr::memchr2_iter(b'\n', b'\r', bytes);
-        let ends = ends.filter(|&at| bytes[at] == b'\n' || bytes.get(at + 1) != Some(&b'\n'));
-        LineIndex { text, starts: std::iter::once(0).chain(ends.map(|at| at + 1)).collect() }
+        let ends = ends.filter(|&offset| bytes[offset] == b'\n' || bytes.get(offset + 1) != Some(&b'\n'));
+        LineIndex { text, starts: std::iter::once(0).chain(ends.map(|offset| offset + 1)).collect() }
     }
 
     /// Returns a line without its line end, or an empty string beyond the last line.
@@ -33,10 +33,10 @@ impl<'t> LineIndex<'t> {
         let Some(&start) = self.starts.get(position.line as usize) else { return self.text.len() };
         let line = self.line(position.line as usize);
         let mut units = 0;
-        for (at, character) in line.char_indices() {
+        for (byte_offset, character) in line.char_indices() {
             units += character.len_utf16();
             if units > position.character as usize {
-                return start + at;
+                return start + byte_offset;
             }
         }
         start + line.len()
@@ -75,13 +75,13 @@ impl<'t> PositionMap<'t> {
     }
 
     /// Converts a source line and column to a protocol position.
-    pub(super) fn position(&self, at: LineColumn) -> Position {
-        let start = self.source().line_start(at.line) as usize;
+    pub(super) fn position(&self, line_column: LineColumn) -> Position {
+        let start = self.source().line_start(line_column.line) as usize;
         let rest = &self.lines.text[start..];
         // A byte order mark is not part of the text.
         let mark = if start == 0 && rest.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-        let columns = at.column.saturating_sub(1) as usize;
-        let length = rest[mark..].char_indices().nth(columns).map_or(rest.len(), |(at, _)| mark + at);
+        let columns = line_column.column.saturating_sub(1) as usize;
+        let length = rest[mark..].char_indices().nth(columns).map_or(rest.len(), |(offset, _)| mark + offset);
         self.lines.position(start + length)
     }
 
@@ -102,7 +102,7 @@ impl<'t> PositionMap<'t> {
 
     /// Returns the line terminator (such as LF or CR LF) to use for an inserted line.
     pub(super) fn line_end(&self) -> &'static str {
-        match self.lines.text.find(['\n', '\r']).map(|at| &self.lines.text[at..]) {
+        match self.lines.text.find(['\n', '\r']).map(|offset| &self.lines.text[offset..]) {
             Some(end) if end.starts_with("\r\n") => "\r\n",
             Some(end) if end.starts_with('\r') => "\r",
             _ => "\n",
@@ -111,8 +111,8 @@ impl<'t> PositionMap<'t> {
 }
 
 /// Returns whether a location contains a position. The end of the location counts as inside.
-pub(super) fn holds(location: &Location, at: LineColumn) -> bool {
-    location.start <= at && at <= location.end
+pub(super) fn holds(location: &Location, position: LineColumn) -> bool {
+    location.start <= position && position <= location.end
 }
 
 #[cfg(test)]
@@ -139,12 +139,12 @@ mod tests {
 
     #[test]
     fn columns_count_characters_but_not_a_byte_order_mark() {
-        let places = PositionMap::new("\u{feff}ab\nä𝔸b = c\n");
-        assert_eq!(places.position(LineColumn { line: 1, column: 2 }), position(0, 2));
-        assert_eq!(places.position(LineColumn { line: 2, column: 3 }), position(1, 3));
-        assert_eq!(places.line_column(position(1, 3)), LineColumn { line: 2, column: 3 });
-        assert_eq!(places.line_start(2), position(1, 0));
-        assert_eq!(places.position(LineColumn { line: 9, column: 1 }), position(2, 0));
+        let positions = PositionMap::new("\u{feff}ab\nä𝔸b = c\n");
+        assert_eq!(positions.position(LineColumn { line: 1, column: 2 }), position(0, 2));
+        assert_eq!(positions.position(LineColumn { line: 2, column: 3 }), position(1, 3));
+        assert_eq!(positions.line_column(position(1, 3)), LineColumn { line: 2, column: 3 });
+        assert_eq!(positions.line_start(2), position(1, 0));
+        assert_eq!(positions.position(LineColumn { line: 9, column: 1 }), position(2, 0));
     }
 
     proptest! {

@@ -19,13 +19,13 @@ struct Reads {
 /// Returns `None` if the picture would be trivial or too large.
 pub(super) fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clone) -> Option<String> {
     let reads = Reads::new(offsets)?;
-    let range = |at: usize| {
-        let all = reads.offsets.iter().map(|offset| offset.get(at).copied().unwrap_or(0));
-        let (low, high) = all.fold((0, 0), |(low, high), offset| (low.min(offset), high.max(offset)));
+    let range = |axis: usize| {
+        let axis_offsets = reads.offsets.iter().map(|offset| offset.get(axis).copied().unwrap_or(0));
+        let (low, high) = axis_offsets.fold((0, 0), |(low, high), offset| (low.min(offset), high.max(offset)));
         (low, high)
     };
     let ranges = [range(0), range(1), range(2)];
-    let fits = |(low, high): (i64, i64), most: i64| high.checked_sub(low).is_some_and(|width| width < most);
+    let fits = |(low, high): (i64, i64), limit: i64| high.checked_sub(low).is_some_and(|width| width < limit);
     if !(fits(ranges[0], WIDEST) && fits(ranges[1], WIDEST) && fits(ranges[2], MAX_LAYERS)) {
         return None;
     }
@@ -46,25 +46,25 @@ pub(super) fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clo
 impl Reads {
     fn new<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clone) -> Option<Reads> {
         let rank = offsets.clone().map(<[_]>::len).max()?;
-        let offset = |offsets: &[Option<i64>], at: usize| offsets.get(at).copied().flatten().unwrap_or(0);
-        let varies = |&at: &usize| offsets.clone().any(|one| offset(one, at) != 0);
-        let dimensions: Vec<usize> = (0..rank).filter(varies).collect();
+        let offset = |offsets: &[Option<i64>], dimension: usize| offsets.get(dimension).copied().flatten().unwrap_or(0);
+        let is_varying = |&dimension: &usize| offsets.clone().any(|read| offset(read, dimension) != 0);
+        let dimensions: Vec<usize> = (0..rank).filter(is_varying).collect();
         let is_seen = (1..=3).contains(&dimensions.len());
-        let project = |one: &[Option<i64>]| dimensions.iter().map(|&at| offset(one, at)).collect();
+        let project = |read: &[Option<i64>]| dimensions.iter().map(|&dimension| offset(read, dimension)).collect();
         let offsets = offsets.clone().map(project).collect();
-        is_seen.then(|| Reads { dimensions: dimensions.iter().map(|at| at + 1).collect(), offsets })
+        is_seen.then(|| Reads { dimensions: dimensions.iter().map(|dimension| dimension + 1).collect(), offsets })
     }
 
     fn legend(&self) -> String {
         match self.dimensions[..] {
             [right] => format!("→ dimension {right}\n"),
-            [right, up, ..] => format!("→ dimension {right}, ↑ dimension {up}\n"),
+            [right, vertical, ..] => format!("→ dimension {right}, ↑ dimension {vertical}\n"),
             [] => String::new(),
         }
     }
 
-    fn sign(&self, at: [i64; 3]) -> &'static str {
-        match (self.offsets.contains(&at[..self.dimensions.len()]), at == [0, 0, 0]) {
+    fn sign(&self, cell: [i64; 3]) -> &'static str {
+        match (self.offsets.contains(&cell[..self.dimensions.len()]), cell == [0, 0, 0]) {
             (true, true) => "◉",
             (true, false) => "●",
             (false, true) => "○",

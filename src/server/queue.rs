@@ -70,9 +70,9 @@ impl JobQueue {
             Job::Answer(request, path) => state.requests.push_front((request, path)),
             Job::Check(path) if state.documents.contains(&path) => {}
             Job::Check(path) => state.documents.push_front(path),
-            other @ (Job::Configure | Job::Refresh(_)) => {
+            project_job @ (Job::Configure | Job::Refresh(_)) => {
                 drop(state);
-                self.add(other);
+                self.add(project_job);
             }
         }
     }
@@ -86,8 +86,8 @@ impl JobQueue {
             *is_unwanted = true;
             return None;
         }
-        let at = state.requests.iter().position(|(request, _)| request.id == *id)?;
-        state.requests.remove(at).map(|(request, _)| request.id)
+        let position = state.requests.iter().position(|(request, _)| request.id == *id)?;
+        state.requests.remove(position).map(|(request, _)| request.id)
     }
 
     /// Waits for the next job. Returns `None` after `close`.
@@ -114,9 +114,9 @@ impl JobQueue {
                 state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
                 continue;
             }
-            let waited = self.changed.wait_timeout(state, IDLE).unwrap_or_else(PoisonError::into_inner);
-            state = waited.0;
-            if waited.1.timed_out() {
+            let wait_result = self.changed.wait_timeout(state, IDLE).unwrap_or_else(PoisonError::into_inner);
+            state = wait_result.0;
+            if wait_result.1.timed_out() {
                 state.refresh_when_idle = false;
                 return Some(Job::Refresh(BTreeSet::new()));
             }

@@ -24,22 +24,23 @@ pub(super) struct RegionNavigator<'r> {
 impl RegionNavigator<'_> {
     /// Returns the mention of a region variable at a position.
     pub(super) fn mention(&self, position: Position) -> Option<&RegionMention> {
-        let at = self.places.line_column(position);
-        self.outcome.regions.iter().find(|mention| holds(&mention.location, at))
+        let cursor = self.places.line_column(position);
+        self.outcome.regions.iter().find(|mention| holds(&mention.location, cursor))
     }
 
     /// Returns the location at which the region variable at a position is declared.
     pub(super) fn declaration(&self, position: Position) -> Option<PlaceOfFile> {
-        let wanted = self.mention(position)?;
-        let is_wanted = |mention: &&RegionMention| mention.is_declaration && mention.variable == wanted.variable;
-        if wanted.file == self.path {
-            let found = self.outcome.regions.iter().find(is_wanted)?;
-            return Some(PlaceOfFile { uri: self.uri.clone(), range: self.places.range(&found.location) });
+        let cursor_mention = self.mention(position)?;
+        let is_wanted =
+            |mention: &&RegionMention| mention.is_declaration && mention.variable == cursor_mention.variable;
+        if cursor_mention.file == self.path {
+            let declaration = self.outcome.regions.iter().find(is_wanted)?;
+            return Some(PlaceOfFile { uri: self.uri.clone(), range: self.places.range(&declaration.location) });
         }
-        let (text, mentions) = self.mentions_in(&wanted.file)?;
-        let found = mentions.iter().find(is_wanted)?;
-        let range = PositionMap::new(&text).range(&found.location);
-        Some(PlaceOfFile { uri: paths::uri(&wanted.file).into(), range })
+        let (text, mentions) = self.mentions_in(&cursor_mention.file)?;
+        let declaration = mentions.iter().find(is_wanted)?;
+        let range = PositionMap::new(&text).range(&declaration.location);
+        Some(PlaceOfFile { uri: paths::uri(&cursor_mention.file).into(), range })
     }
 
     /// Returns the edits that rename the region variable at a position in all files.
@@ -48,16 +49,16 @@ impl RegionNavigator<'_> {
     ///
     /// If there is no region variable there, or a file already has a region variable with the new name.
     pub(super) fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
-        let wanted = &self.mention(position).ok_or("there is no region variable here")?.variable;
+        let variable = &self.mention(position).ok_or("there is no region variable here")?.variable;
         let mut changes: HashMap<Uri, Vec<TextEdit>> = HashMap::new();
-        changes.extend(self.edits(self.uri, self.places, &self.outcome.regions, wanted, name)?);
-        for path in self.other_files(&wanted.name) {
+        changes.extend(self.edits(self.uri, self.places, &self.outcome.regions, variable, name)?);
+        for path in self.other_files(&variable.name) {
             if let Some((text, mentions)) = self.mentions_in(&path) {
                 changes.extend(self.edits(
                     &paths::uri(&path).into(),
                     &PositionMap::new(&text),
                     &mentions,
-                    wanted,
+                    variable,
                     name,
                 )?);
             }
@@ -69,18 +70,18 @@ impl RegionNavigator<'_> {
     fn edits(
         &self,
         uri: &Uri,
-        places: &PositionMap<'_>,
+        positions: &PositionMap<'_>,
         mentions: &[RegionMention],
-        wanted: &camfort_stencil::assist::RegionVariable,
+        variable: &camfort_stencil::assist::RegionVariable,
         name: &str,
     ) -> Result<Option<(Uri, Vec<TextEdit>)>, String> {
         let edits: Vec<TextEdit> = mentions
             .iter()
-            .filter(|mention| mention.variable == *wanted)
-            .map(|mention| TextEdit { range: places.range(&mention.location), new_text: name.to_owned() })
+            .filter(|mention| mention.variable == *variable)
+            .map(|mention| TextEdit { range: positions.range(&mention.location), new_text: name.to_owned() })
             .collect();
         let is_taken = |mention: &RegionMention| mention.variable.name == name.to_ascii_lowercase();
-        if !edits.is_empty() && wanted.name != name.to_ascii_lowercase() && mentions.iter().any(is_taken) {
+        if !edits.is_empty() && variable.name != name.to_ascii_lowercase() && mentions.iter().any(is_taken) {
             return Err(format!("'{}' already has a region variable '{name}'", uri.as_ref()));
         }
         Ok((!edits.is_empty()).then(|| (uri.clone(), edits)))

@@ -8,18 +8,21 @@ use gen_lsp_types::{DocumentSymbol, InlayHint, Label, Position, SymbolKind};
 use super::lines::PositionMap;
 
 /// Returns the specifications and region variables of a document, in source order.
-pub(super) fn symbols(outcome: &AssistOutcome, places: &PositionMap<'_>) -> Vec<DocumentSymbol> {
-    let written = outcome.specifications.iter().map(|one| (&one.location, one.text.clone(), SymbolKind::Property));
+pub(super) fn symbols(outcome: &AssistOutcome, positions: &PositionMap<'_>) -> Vec<DocumentSymbol> {
+    let specifications = outcome
+        .specifications
+        .iter()
+        .map(|specification| (&specification.location, specification.text.clone(), SymbolKind::Property));
     let declared = outcome.regions.iter().filter(|mention| mention.is_declaration);
-    let declared = declared.map(|one| (&one.location, one.variable.name.clone(), SymbolKind::Constant));
-    let mut all: Vec<(&Location, String, SymbolKind)> = written.chain(declared).collect();
-    all.sort_by(|one, next| one.0.cmp(next.0));
-    all.into_iter().map(|(location, name, kind)| symbol(places, location, name, kind)).collect()
+    let declared = declared.map(|mention| (&mention.location, mention.variable.name.clone(), SymbolKind::Constant));
+    let mut entries: Vec<(&Location, String, SymbolKind)> = specifications.chain(declared).collect();
+    entries.sort_by(|entry, next| entry.0.cmp(next.0));
+    entries.into_iter().map(|(location, name, kind)| symbol(positions, location, name, kind)).collect()
 }
 
 #[allow(deprecated, reason = "the field of the protocol has no default")]
-fn symbol(places: &PositionMap<'_>, location: &Location, name: String, kind: SymbolKind) -> DocumentSymbol {
-    let range = places.range(location);
+fn symbol(positions: &PositionMap<'_>, location: &Location, name: String, kind: SymbolKind) -> DocumentSymbol {
+    let range = positions.range(location);
     let (detail, tags, children, deprecated) = (None, None, None, None);
     DocumentSymbol { name, detail, kind, tags, deprecated, range, selection_range: range, children }
 }
@@ -27,11 +30,11 @@ fn symbol(places: &PositionMap<'_>, location: &Location, name: String, kind: Sym
 /// Returns inlay hints with the inferred specifications of unannotated computations, each placed after its statement.
 pub(super) fn hints(
     outcome: &AssistOutcome,
-    places: &PositionMap<'_>,
+    positions: &PositionMap<'_>,
     first: Position,
     last: Position,
 ) -> Vec<InlayHint> {
-    let (first, last) = (places.line_column(first).line, places.line_column(last).line);
+    let (first, last) = (positions.line_column(first).line, positions.line_column(last).line);
     let is_shown = |computation: &&AssistedComputation| {
         let line = computation.location.end.line;
         (first..=last).contains(&line) && computation.is_annotated_by_default && !computation.insertions.is_empty()
@@ -44,7 +47,7 @@ pub(super) fn hints(
             }
         }
         InlayHint {
-            position: places.position(computation.location.end),
+            position: positions.position(computation.location.end),
             label: Label::String(texts.join("; ")),
             kind: None,
             text_edits: None,

@@ -71,10 +71,10 @@ struct WorkerState {
 impl WorkerState {
     /// Rescans the modules of a file, and returns whether they have changed.
     fn reindex(&mut self, search: &ModuleSearch<'_>, path: &Path) -> bool {
-        let Ok(at) = self.paths.binary_search_by(|known| known.as_path().cmp(path)) else { return false };
-        let now = search.look(path).modules;
-        let is_new = now != self.modules[at];
-        self.modules[at] = now;
+        let Ok(index) = self.paths.binary_search_by(|candidate| candidate.as_path().cmp(path)) else { return false };
+        let current_modules = search.look(path).modules;
+        let is_new = current_modules != self.modules[index];
+        self.modules[index] = current_modules;
         is_new
     }
 }
@@ -175,7 +175,7 @@ impl Worker<'_> {
                 self.refuse(job);
                 continue;
             };
-            let is_known = state.known.get(&path).is_some_and(|known| known.document == document);
+            let is_known = state.known.get(&path).is_some_and(|analysis| analysis.document == document);
             // A data file is checked again when the catalogue has changed.
             if !is_known || !document.is_fortran && matches!(job, Job::Check(_)) {
                 if edited.as_ref().is_some_and(|edited| *edited != path) {
@@ -184,7 +184,7 @@ impl Worker<'_> {
                 }
                 let is_edit = document.is_fortran && state.known.contains_key(&path);
                 if is_edit && state.reindex(&search, &path) {
-                    state.known.retain(|known, _| *known == path);
+                    state.known.retain(|analysed_path, _| *analysed_path == path);
                     self.check_all();
                     self.queue.put_back(job);
                     return Next::Project;
@@ -200,9 +200,9 @@ impl Worker<'_> {
                 waiting.add(path.clone());
                 state.known.insert(path.clone(), DocumentAnalysis { document, outcome });
             }
-            if let (Job::Answer(request, _), Some(known)) = (job, state.known.get(&path)) {
+            if let (Job::Answer(request, _), Some(analysis)) = (job, state.known.get(&path)) {
                 let id = request.id.clone();
-                let response = answers::answer(request, &path, known, session, &self.board);
+                let response = answers::answer(request, &path, analysis, session, &self.board);
                 let response = match self.queue.end_request() {
                     true => response,
                     false => cancelled(id),

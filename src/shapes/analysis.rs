@@ -74,10 +74,10 @@ impl Shapes {
     pub fn dump(
         &self,
         view: &FileView<'_>,
-        others: &SummaryLookup<'_, ShapesOfFile>,
+        summaries: &SummaryLookup<'_, ShapesOfFile>,
         solver: DecisionProcedure,
     ) -> String {
-        super::file::dump(view, &self.program, others, solver, self.facts(view))
+        super::file::dump(view, &self.program, summaries, solver, self.facts(view))
     }
 
     /// Returns the whole-program facts that apply to a file. Derived facts depend on the constants of the primary
@@ -112,36 +112,36 @@ impl Analysis for Shapes {
         self.program.callee_files(view)
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, rules, .. } = self.options;
         let request =
             FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
         let summarise = || {
-            let schedule = Schedule::new(view, &self.program, others);
+            let schedule = Schedule::new(view, &self.program, summaries);
             let results = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
             let shapes = FileShapes::new(schedule.calls(), results);
-            let (certain, mut shapes) = (shapes.units_with_certain_findings(), shapes.kept());
-            if certain.is_empty() {
+            let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.kept());
+            if certain_units.is_empty() {
                 return shapes;
             }
             // A halo width of 0 or a count of 1 selects a reduced build, in which the general code does not run.
             let reduced = (view.names().without_degenerate_imports(view.tree()), Mitigation::DegenerateConstant);
             for (names, reason) in [reduced, (view.names_in_any_build(), Mitigation::ConditionalConstant)] {
                 let Some(view) = names.map(|names| view.with_names(names)) else { continue };
-                let schedule = Schedule::new(&view, &self.program, others);
-                let results = schedule.run(schedule.components_around(&certain), &request, None);
+                let schedule = Schedule::new(&view, &self.program, summaries);
+                let results = schedule.run(schedule.components_around(&certain_units), &request, None);
                 shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).kept(), &reason);
             }
             shapes
         };
-        rules.deserialising(|| others.load_or(self.cache.as_ref(), view, &summarise))
+        rules.deserialising(|| summaries.load_or(self.cache.as_ref(), view, &summarise))
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> ShapesOutcome {
-        let of_file = context.summaries.of_view(view);
-        let (counts, procedures) = (of_file.counts, of_file.listed.clone());
+        let file_shapes = context.summaries.of_view(view);
+        let (counts, procedures) = (file_shapes.counts, file_shapes.listed.clone());
         let mut findings = view.front_end_findings();
-        findings.extend(of_file.findings(view, self.options.describe_reads));
+        findings.extend(file_shapes.findings(view, self.options.describe_reads));
         let ShapeOptions { rules, levels, possible, .. } = &self.options;
         let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
@@ -151,11 +151,12 @@ impl Analysis for Shapes {
     /// Merges the results of all preprocessor configurations. Obligations are counted each time that their procedure
     /// is analysed. A procedure's listing comes from the first configuration that contains the procedure.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> ShapesOutcome) -> ShapesOutcome {
-        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        for outcome in further {
+        let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        for outcome in other_outcomes {
             merged.counts.add(&outcome.counts);
             let is_new = |new: &ListedProcedure| {
-                view.texts().in_root(new.span()) && merged.procedures.iter().all(|known| known.span() != new.span())
+                view.texts().in_root(new.span())
+                    && merged.procedures.iter().all(|procedure| procedure.span() != new.span())
             };
             let new: Vec<ListedProcedure> = outcome.procedures.into_iter().filter(is_new).collect();
             merged.procedures.extend(new);

@@ -19,28 +19,32 @@ impl ObligationCollector {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
         let dimensions = point.whole_array(actual).filter(|dimensions| dimensions.len() == extents.len())?;
         // An array of one element is a placeholder for an argument that the call does not use.
-        if dimensions.iter().all(|it| it.extent.as_ref().and_then(Term::as_constant).is_some_and(|extent| extent <= 1))
+        if dimensions
+            .iter()
+            .all(|dimension| dimension.extent.as_ref().and_then(Term::as_constant).is_some_and(|extent| extent <= 1))
         {
             return None;
         }
-        let own = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<_>>>()?;
-        if has_same_layout(&own, extents) || is_reshaped(&own, extents) {
+        let actual_extents = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<_>>>()?;
+        if has_same_layout(&actual_extents, extents) || is_reshaped(&actual_extents, extents) {
             return None;
         }
-        let mut meant = Vec::new();
-        for (at, dimension) in dimensions.iter().enumerate() {
-            let mut harmless = vec![Condition::equal(&dimension.distance()?, &extents[at])?];
+        let mut requirements = Vec::new();
+        for (index, dimension) in dimensions.iter().enumerate() {
+            let mut harmless = vec![Condition::equal(&dimension.distance()?, &extents[index])?];
             // A different extent shifts nothing if the dummy argument has only one column.
-            let later = extents[at + 1..].iter().map(|extent| Condition::at_most(extent, &constant(1)));
-            let mut is_unshifted = later.collect::<Option<Vec<_>>>()?;
-            is_unshifted.push(Condition::equal(&dimension.lower, &lower_bounds[at])?);
+            let single_column_conditions =
+                extents[index + 1..].iter().map(|extent| Condition::at_most(extent, &constant(1)));
+            let mut is_unshifted = single_column_conditions.collect::<Option<Vec<_>>>()?;
+            is_unshifted.push(Condition::equal(&dimension.lower, &lower_bounds[index])?);
             harmless.push(Condition::all(is_unshifted));
-            meant.push(Condition::any(harmless));
+            requirements.push(Condition::any(harmless));
         }
-        let meant = Some(Condition::all(meant)).filter(|meant| *meant != Condition::True)?;
+        let intended_condition =
+            Some(Condition::all(requirements)).filter(|condition| *condition != Condition::True)?;
         // A spare first plane is assumed to be harmless if the caller only passes the array to procedures.
-        let leading = own.len() - 1;
-        if own[..leading] == extents[..leading] && is_only_passed(point, actual) {
+        let leading = actual_extents.len() - 1;
+        if actual_extents[..leading] == extents[..leading] && is_only_passed(point, actual) {
             return None;
         }
         let range = |lower: &Term, extent: &Term| {
@@ -51,23 +55,29 @@ impl ObligationCollector {
                 format!("{}:{upper}", point.unit.store.places.text(lower))
             })
         };
-        let own = dimensions.iter().map(|it| range(&it.lower, &it.distance()?)).collect::<Option<Vec<_>>>()?;
-        let wanted = lower_bounds.iter().zip(extents).map(|(lower, extent)| range(lower, extent));
+        let actual_bounds = dimensions
+            .iter()
+            .map(|dimension| range(&dimension.lower, &dimension.distance()?))
+            .collect::<Option<Vec<_>>>()?;
+        let dummy_bounds = lower_bounds.iter().zip(extents).map(|(lower, extent)| range(lower, extent));
         let array = point.text(actual.span);
         let message = format!(
             "'{array}' has the bounds ({}), but the dummy argument '{dummy}' has ({}), so the elements are shifted",
-            own.join(","),
-            wanted.collect::<Option<Vec<_>>>()?.join(",")
+            actual_bounds.join(","),
+            dummy_bounds.collect::<Option<Vec<_>>>()?.join(",")
         );
         let has_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
         // Sizes are assumed to be above 1, except where the actual argument shows that 1 is meant.
-        let is_one = |it: &DimensionBounds| it.extent.as_ref().and_then(Term::as_constant) == Some(1);
-        let later = extents.iter().zip(dimensions.iter()).skip(1);
-        let has_columns = later.filter(|(extent, own)| extent.as_constant().is_none() && !is_one(own));
+        let has_extent_one =
+            |dimension: &DimensionBounds| dimension.extent.as_ref().and_then(Term::as_constant) == Some(1);
+        let trailing_dimensions = extents.iter().zip(dimensions.iter()).skip(1);
+        let has_columns = trailing_dimensions
+            .filter(|(extent, actual_dimension)| extent.as_constant().is_none() && !has_extent_one(actual_dimension));
         let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
         self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
             let subjects = vec![array, dummy.to_string()];
-            if let Some(anomaly) = collector.anomaly(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message, subjects)
+            if let Some(anomaly) =
+                collector.anomaly(&rules::DUMMY_BOUNDS_DIFFER, actual.span, intended_condition, message, subjects)
             {
                 anomaly.mitigation = (extents.len() == 1).then_some(Mitigation::VectorRoutine);
             }
@@ -83,25 +93,26 @@ impl ObligationCollector {
             return None;
         }
         let mut binding = CallSubstitution::new(callee, call.site);
-        for (at, dummy) in callee.dummies.iter().enumerate() {
-            if let (Some(needed), Some(actual)) = (dummy.string_length(), binding.actual(at))
-                && let Some(length) = string_length(point, actual).filter(|&length| length < needed)
+        for (position, dummy) in callee.dummies.iter().enumerate() {
+            if let (Some(dummy_length), Some(actual)) = (dummy.string_length(), binding.actual(position))
+                && let Some(length) = string_length(point, actual).filter(|&length| length < dummy_length)
             {
                 let subject = Subject::Sizes {
                     there: Amount::new(
-                        format!("argument {} of '{}' has the length", at + 1, callee.name),
+                        format!("argument {} of '{}' has the length", position + 1, callee.name),
                         constant(length),
                     )
                     .with_owner(callee.name.to_string()),
                     needed: Amount::new(
                         format!("the dummy argument '{}' has the length", dummy.name),
-                        constant(needed),
+                        constant(dummy_length),
                     )
                     .with_owner(dummy.name.to_string()),
                 };
                 let accesses = binding.accesses(point, &dummy.footprint);
-                let fits = accesses.iter().filter_map(|last| Condition::at_most(&last.position, &constant(length)));
-                let tolerance = Some(Tolerance::UnusedSurplus(Condition::all(fits)));
+                let fit_conditions =
+                    accesses.iter().filter_map(|last| Condition::at_most(&last.position, &constant(length)));
+                let tolerance = Some(Tolerance::UnusedSurplus(Condition::all(fit_conditions)));
                 let rule = &rules::SUBSTRING_OUT_OF_BOUNDS;
                 self.require_tolerantly(rule, actual.span, Some(Condition::False), subject, tolerance);
             }
@@ -118,8 +129,8 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
     let mut mentions = references(point, array);
     let is_last_use = mentions.last().is_none_or(|&(id, ..)| id <= point.statement);
     mentions.retain(|&(.., access)| access != Access::Argument);
-    let (earlier, later) = mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
-    let is_same_statement = |one: &ArrayMention<'_>, next: &ArrayMention<'_>| one.0 == next.0;
+    let (earlier, later_mentions) = mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
+    let is_same_statement = |mention: &ArrayMention<'_>, next: &ArrayMention<'_>| mention.0 == next.0;
     let previous = earlier.chunk_by(is_same_statement).next_back().unwrap_or_default();
     let is_prepared = previous.iter().any(|&(.., access)| access == Access::Assigned);
     let refills = |&(_, reference, access): &ArrayMention<'_>| {
@@ -128,7 +139,7 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
             && reference.arguments().all(|item| item.expression().is_some_and(is_literal));
         access == Access::Assigned && !is_one_element
     };
-    let is_refilled = later.chunk_by(is_same_statement).next().is_some_and(|next| next.iter().all(refills));
+    let is_refilled = later_mentions.chunk_by(is_same_statement).next().is_some_and(|next| next.iter().all(refills));
     is_last_use && mentions.is_empty() && is_local(point, array) || is_refilled && !is_prepared
 }
 
@@ -148,16 +159,16 @@ type ArrayMention<'t> = (StatementId, &'t Reference, Access);
 
 /// Returns the references of a unit that read, assign or pass an array, in source order.
 fn references<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayMention<'t>> {
-    let (tree, mut found) = (point.unit.code.tree, Vec::new());
+    let (tree, mut mentions) = (point.unit.code.tree, Vec::new());
     for &id in &point.unit.code.flow.statements {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-            let is_same = reference.parts.first().is_some_and(|part| part.name.name == array.parts[0].name.name);
-            if is_same && matches!(access, Access::Read | Access::Output | Access::Assigned | Access::Argument) {
-                found.push((id, reference, access));
+            let is_same_array = reference.parts.first().is_some_and(|part| part.name.name == array.parts[0].name.name);
+            if is_same_array && matches!(access, Access::Read | Access::Output | Access::Assigned | Access::Argument) {
+                mentions.push((id, reference, access));
             }
         });
     }
-    found
+    mentions
 }
 
 /// Returns whether a procedure deliberately views the storage of an array in another shape: the size of the dummy

@@ -60,7 +60,7 @@ const AFTER_LWORK: &[(&str, [usize; 2])] = &[
 /// Returns the positions of WORK and LWORK in a call of the LAPACK procedure `name` with `count` arguments.
 fn work_array(name: &str, count: usize) -> Option<BufferArguments> {
     let untyped = name.strip_prefix(['s', 'd', 'c', 'z'])?;
-    let (_, after) = AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|listed| listed == untyped))?;
+    let (_, after) = AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|routine| routine == untyped))?;
     let work = count.checked_sub(after[usize::from(name.starts_with(['c', 'z']))] + 2)?;
     Some((work, work + 1, CountUnit::Element))
 }
@@ -76,7 +76,11 @@ fn is_empty_problem(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> boo
 /// Tests whether LAPACK is only asked for the sizes of its work arrays, given the arguments from LWORK to INFO. One
 /// length of -1 suffices for that.
 fn is_query(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
-    arguments.iter().rev().skip(1).any(|it| point.is_integer(it) && point.integer(it).as_constant() == Some(-1))
+    arguments
+        .iter()
+        .rev()
+        .skip(1)
+        .any(|argument| point.is_integer(argument) && point.integer(argument).as_constant() == Some(-1))
 }
 
 impl ObligationCollector {
@@ -105,7 +109,8 @@ impl ObligationCollector {
         arguments: &[&Expression],
         (buffer, count, unit): BufferArguments,
     ) -> Option<()> {
-        let (buffer, count) = (*arguments.get(buffer)?, *arguments.get(count).filter(|it| point.is_integer(it))?);
+        let (buffer, count) =
+            (*arguments.get(buffer)?, *arguments.get(count).filter(|argument| point.is_integer(argument))?);
         let ExpressionKind::Reference(reference) = &buffer.kind else { return None };
         let variable = point.unit.code.resolved.symbol(point.symbol(reference)?);
         // The first array of a COMMON block or of an overlay may stand for all of it.
@@ -115,13 +120,13 @@ impl ObligationCollector {
         let element = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference)?;
         let count = point.integer(count);
         let has_type = is_complex(element) == procedure.trim_start_matches('i').starts_with(['c', 'z']);
-        let needed = match unit {
-            CountUnit::Datatype(at) if is_whole_elements(&point.text(arguments.get(at)?.span), element) => {
+        let required_size = match unit {
+            CountUnit::Datatype(position) if is_whole_elements(&point.text(arguments.get(position)?.span), element) => {
                 count.clone()
             }
             CountUnit::Element if has_type => count.clone(),
-            CountUnit::Increment(at) if has_type => {
-                let increment = point.integer(arguments.get(at)?).as_constant()?.checked_abs()?;
+            CountUnit::Increment(position) if has_type => {
+                let increment = point.integer(arguments.get(position)?).as_constant()?.checked_abs()?;
                 count.clone().checked_add_constant(-1)?.checked_mul(increment)?.checked_add_constant(1)?
             }
             CountUnit::Datatype(_) | CountUnit::Increment(_) | CountUnit::Element => return None,
@@ -129,12 +134,12 @@ impl ObligationCollector {
         let available = storage(point, buffer)?;
         let extents = point.shape(buffer).unwrap_or_default();
         let guard = extents.iter().chain([&count]).filter_map(|size| Condition::at_most(&constant(1), size));
-        let condition = Condition::at_most(&needed, &available);
+        let condition = Condition::at_most(&required_size, &available);
         let text = point.text(buffer.span);
         let verb = if matches!(unit, CountUnit::Element) { "may use" } else { "accesses" };
         let subject = Subject::Sizes {
             there: Amount::of_elements(format!("the buffer '{text}' has"), available).with_owner(text),
-            needed: Amount::new(format!("'{procedure}' {verb}"), needed).with_owner(procedure),
+            needed: Amount::new(format!("'{procedure}' {verb}"), required_size).with_owner(procedure),
         };
         self.under(Condition::all(guard), |collector| {
             collector.require(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);
@@ -152,6 +157,7 @@ fn is_whole_elements(datatype: &str, element: SymbolType) -> bool {
     MPI_DATATYPES.iter().filter(|(name, ..)| *name == datatype).any(|&(_, base, kind)| {
         let value = SymbolType { kind: Some(kind), ..SymbolType::plain(base) };
         let class = |type_: SymbolType| (type_.is_integer(), type_.is_real(), is_complex(type_));
-        class(element) == class(value) && element.bytes().zip(value.bytes()).is_some_and(|(own, sent)| own <= sent)
+        class(element) == class(value)
+            && element.bytes().zip(value.bytes()).is_some_and(|(element_bytes, sent)| element_bytes <= sent)
     })
 }

@@ -59,10 +59,10 @@ impl ObligationCollector {
         }
     }
 
-    /// Runs `look` on a part of the statement that is executed only if `condition` holds.
-    pub(super) fn under<R>(&mut self, condition: Condition, look: impl FnOnce(&mut Self) -> R) -> R {
+    /// Runs `visit` on a part of the statement that is executed only if `condition` holds.
+    pub(super) fn under<R>(&mut self, condition: Condition, visit: impl FnOnce(&mut Self) -> R) -> R {
         self.guard.push(condition);
-        let result = look(self);
+        let result = visit(self);
         self.guard.pop();
         result
     }
@@ -71,13 +71,13 @@ impl ObligationCollector {
     pub(super) fn inside<R>(
         &mut self,
         point: &mut Point<'_, '_>,
-        look: impl FnOnce(&mut Self, &mut Point<'_, '_>, LoopRegionId) -> R,
+        visit: impl FnOnce(&mut Self, &mut Point<'_, '_>, LoopRegionId) -> R,
     ) -> R {
         let region = point.unit.store.local_region(point.region());
         point.chain.push(region);
         self.regions.push(region);
         let bound = point.bound.len();
-        let result = look(self, point, region);
+        let result = visit(self, point, region);
         point.bound.truncate(bound);
         self.regions.pop();
         point.chain.pop();
@@ -90,17 +90,18 @@ impl ObligationCollector {
         Condition::all(self.guard.iter().cloned())
     }
 
-    /// Records an anomaly: suspicious code that is intended only if the condition `meant` holds. Anomalies inside an
+    /// Records an anomaly: suspicious code that is intended only if the condition `intended_condition` holds. Anomalies inside an
     /// implied DO or another loop of the statement are ignored. Returns the recorded anomaly.
     pub(super) fn anomaly(
         &mut self,
         rule: &'static Rule,
         span: Span,
-        meant: Condition,
+        intended_condition: Condition,
         message: String,
         subjects: Vec<String>,
     ) -> Option<&mut Anomaly> {
-        let anomaly = Anomaly { rule, span, guard: self.guard(), meant, message, subjects, mitigation: None };
+        let anomaly =
+            Anomaly { rule, span, guard: self.guard(), meant: intended_condition, message, subjects, mitigation: None };
         self.regions.is_empty().then(|| self.found.anomalies.push_mut(anomaly))
     }
 
@@ -222,12 +223,20 @@ impl ObligationCollector {
         point: &Point<'_, '_>,
         operands: impl Iterator<Item = (Extents, Span)>,
     ) -> Extents {
-        operands.reduce(|before, operand| self.with_operand(point, before, operand)).map_or(Some(Vec::new()), |it| it.0)
+        operands
+            .reduce(|before, operand| self.with_operand(point, before, operand))
+            .map_or(Some(Vec::new()), |result| result.0)
     }
 
     /// Returns the common shape of the arguments of an elemental procedure. All present arguments must conform (15.9).
-    pub(super) fn elemental_arguments(&mut self, point: &Point<'_, '_>, all: Vec<(Extents, &Expression)>) -> Extents {
-        let present = all.into_iter().map(|(shape, one)| (shape.filter(|_| !may_be_absent(point, one)), one.span));
+    pub(super) fn elemental_arguments(
+        &mut self,
+        point: &Point<'_, '_>,
+        arguments: Vec<(Extents, &Expression)>,
+    ) -> Extents {
+        let present = arguments
+            .into_iter()
+            .map(|(shape, argument)| (shape.filter(|_| !may_be_absent(point, argument)), argument.span));
         self.elementwise(point, present)
     }
 
@@ -242,8 +251,8 @@ impl ObligationCollector {
         let is_array = |shape: &Extents| shape.as_ref().is_some_and(|shape| !shape.is_empty());
         let shaped = if is_array(&before.0) { before.1 } else { operand.1 };
         let are_arrays = is_array(&before.0) && is_array(&operand.0);
-        let named = |(shape, span)| (shape, if are_arrays { point.text(span) } else { String::new() });
-        (self.conforming(&rules::SHAPES_DIFFER, operand.1, named(before), named(operand)), shaped)
+        let with_text = |(shape, span)| (shape, if are_arrays { point.text(span) } else { String::new() });
+        (self.conforming(&rules::SHAPES_DIFFER, operand.1, with_text(before), with_text(operand)), shaped)
     }
 
     /// Adds the obligation that two operands of an elementwise operation have the same shape, and returns that shape.
@@ -257,7 +266,7 @@ impl ObligationCollector {
         let (left, right) = match (left, right) {
             (Some(left), Some(right)) => (left, right),
             // An operand of unknown shape may be an array.
-            (Some(known), None) | (None, Some(known)) if !known.is_empty() => return Some(known),
+            (Some(shape), None) | (None, Some(shape)) if !shape.is_empty() => return Some(shape),
             (Some(_), None) | (None, Some(_) | None) => return None,
         };
         if left.is_empty() {
@@ -266,14 +275,14 @@ impl ObligationCollector {
         if right.is_empty() || left.len() != right.len() {
             return Some(left);
         }
-        for (at, (one, other)) in left.iter().zip(&right).enumerate() {
+        for (index, (left_extent, right_extent)) in left.iter().zip(&right).enumerate() {
             let subject = Subject::Shapes {
-                left: (left_text.clone(), one.clone()),
-                right: (right_text.clone(), other.clone()),
-                dimension: at + 1,
+                left: (left_text.clone(), left_extent.clone()),
+                right: (right_text.clone(), right_extent.clone()),
+                dimension: index + 1,
             };
-            self.require(rule, span, Condition::equal(one, other), subject);
-            self.found.operands.extend([one.clone(), other.clone()]);
+            self.require(rule, span, Condition::equal(left_extent, right_extent), subject);
+            self.found.operands.extend([left_extent.clone(), right_extent.clone()]);
         }
         Some(left)
     }
@@ -296,10 +305,10 @@ impl ObligationCollector {
         self.substring(point, reference, &classes, span);
         self.record_string_access(point, reference, span);
         let mut shape: Extents = Some(Vec::new());
-        for (at, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
-            let of_part = match class {
-                PartClass::Array { rank: 1.. } => self.array_part(point, reference, at, span),
-                PartClass::Scalar if at == 0 && has_unknown_rank(point, reference) => None,
+        for (index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
+            let part_shape = match class {
+                PartClass::Array { rank: 1.. } => self.array_part(point, reference, index, span),
+                PartClass::Scalar if index == 0 && has_unknown_rank(point, reference) => None,
                 PartClass::Scalar | PartClass::Constant => Some(Vec::new()),
                 PartClass::Substring => {
                     part.lists.iter().for_each(|list| self.list(point, list));
@@ -320,7 +329,7 @@ impl ObligationCollector {
                     None
                 }
             };
-            shape = match (shape, of_part) {
+            shape = match (shape, part_shape) {
                 (Some(before), Some(after)) if before.is_empty() => Some(after),
                 (Some(before), Some(after)) if after.is_empty() => Some(before),
                 _ => None,
@@ -354,8 +363,8 @@ impl ObligationCollector {
     fn constructor(&mut self, point: &mut Point<'_, '_>, values: &[Expression]) -> Extents {
         let mut count = Some(constant(0));
         for value in values {
-            let of_value = self.element_count(point, value);
-            count = count.zip(of_value).and_then(|(count, more)| sum(&count, &more));
+            let value_count = self.element_count(point, value);
+            count = count.zip(value_count).and_then(|(count, addend)| sum(&count, &addend));
         }
         count.map(|count| vec![count])
     }
@@ -374,31 +383,31 @@ impl ObligationCollector {
         let step = implied.step.as_ref().map_or(Some(1), |step| step_of(point, step));
         let name = implied.variable.name;
         let trips = step.and_then(|step| section_extent(&lower, &upper, step));
-        let (each, place) = self.inside(point, |collector, point, region| {
+        let (count_per_iteration, counter_variables) = self.inside(point, |collector, point, region| {
             let text = point.unit.code.tree.names.text(name).to_owned();
             let (range, value) = point.unit.store.counter(region, text, lower, upper, step);
-            let mut places = Vec::new();
-            camfort_math::symbolic::places_of(&value, &mut places);
+            let mut variables = Vec::new();
+            camfort_math::symbolic::places_of(&value, &mut variables);
             point.bound.push((name, value));
-            let each = collector.under(range, |collector| {
+            let count_per_iteration = collector.under(range, |collector| {
                 let mut count = Some(constant(0));
                 for item in &implied.items {
-                    let more = collector.element_count(point, item);
-                    count = count.zip(more).and_then(|(count, more)| sum(&count, &more));
+                    let item_count = collector.element_count(point, item);
+                    count = count.zip(item_count).and_then(|(count, addend)| sum(&count, &addend));
                 }
                 count
             });
-            (each, places)
+            (count_per_iteration, variables)
         });
-        let each = each?;
-        let mut inside = Vec::new();
-        camfort_math::symbolic::places_of(&each, &mut inside);
-        let own_region =
-            |place: &camfort_math::symbolic::SymbolicVariable| place_is_new(&place_regions(point, place), point);
-        if inside.iter().any(|found| place.contains(found) || own_region(found)) {
+        let count_per_iteration = count_per_iteration?;
+        let mut count_variables = Vec::new();
+        camfort_math::symbolic::places_of(&count_per_iteration, &mut count_variables);
+        let is_loop_local =
+            |variable: &camfort_math::symbolic::SymbolicVariable| place_is_new(&place_regions(point, variable), point);
+        if count_variables.iter().any(|variable| counter_variables.contains(variable) || is_loop_local(variable)) {
             return None;
         }
-        product(&trips?, &each)
+        product(&trips?, &count_per_iteration)
     }
 }
 
@@ -417,14 +426,14 @@ fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
 }
 
 /// Returns the loop (as a `LoopRegionId`) in which a symbolic variable was created.
-fn place_regions(point: &Point<'_, '_>, place: &camfort_math::symbolic::SymbolicVariable) -> LoopRegionId {
-    point.unit.store.places.info(*place).region
+fn place_regions(point: &Point<'_, '_>, variable: &camfort_math::symbolic::SymbolicVariable) -> LoopRegionId {
+    point.unit.store.places.info(*variable).region
 }
 
 /// Returns whether the loop `region` lies inside the current statement, as an implied DO does.
 fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
-    let of = &point.unit.store.regions[*region];
-    of.first > of.end && !point.chain.contains(region)
+    let loop_region = &point.unit.store.regions[*region];
+    loop_region.first > loop_region.end && !point.chain.contains(region)
 }
 
 /// Returns the number of elements of a section, or of iterations of a loop.

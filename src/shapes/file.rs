@@ -76,10 +76,10 @@ struct UnitShapes {
 
 impl UnitShapes {
     /// Reports, drops or downgrades each finding that depends on the procedure's calls. For each such finding,
-    /// `holding` is whether its condition holds at every call. `holding` is empty if there are no calls.
-    fn settle(&mut self, holding: &[bool]) {
+    /// `proviso_results` is whether its condition holds at every call. `proviso_results` is empty if there are no calls.
+    fn settle(&mut self, proviso_results: &[bool]) {
         for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
-            match (provisional, holding.get(number) == Some(&true)) {
+            match (provisional, proviso_results.get(number) == Some(&true)) {
                 (Provisional::Equality(finding), false) => self.findings.push(*finding),
                 (Provisional::Overrun(index), true) => self.findings[index].lower(Mitigation::LargerActual),
                 (Provisional::Equality(_), true) | (Provisional::Overrun(_), false) => {}
@@ -102,9 +102,12 @@ pub(super) struct ComponentShapes {
 struct HoldingProvisos(BTreeMap<UnitId, Vec<bool>>);
 
 impl HoldingProvisos {
-    fn add_call(&mut self, callee: UnitId, holding: &[bool]) {
-        let known = self.0.entry(callee).or_insert_with(|| holding.to_vec());
-        known.iter_mut().zip(holding).for_each(|(known, holds)| *known &= holds);
+    fn add_call(&mut self, callee: UnitId, proviso_results: &[bool]) {
+        let combined_results = self.0.entry(callee).or_insert_with(|| proviso_results.to_vec());
+        combined_results
+            .iter_mut()
+            .zip(proviso_results)
+            .for_each(|(always_holds, holds_here)| *always_holds &= holds_here);
     }
 }
 
@@ -165,7 +168,11 @@ impl Callees for FileCallees<'_> {
 
     fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
         let locations = self.file.calls.summarised(site);
-        if locations.is_empty() { vec![None] } else { locations.iter().map(|it| self.procedure(it)).collect() }
+        if locations.is_empty() {
+            vec![None]
+        } else {
+            locations.iter().map(|location| self.procedure(location)).collect()
+        }
     }
 
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_> {
@@ -176,9 +183,9 @@ impl Callees for FileCallees<'_> {
         self.effects.may_change_implicitly(variable)
     }
 
-    fn note_call(&self, site: &CallSite<'_>, holding: &[bool]) {
+    fn note_call(&self, site: &CallSite<'_>, proviso_results: &[bool]) {
         if let Some(ProcedureLocation::Here(unit)) = site.known() {
-            self.holding.borrow_mut().add_call(unit, holding);
+            self.holding.borrow_mut().add_call(unit, proviso_results);
         }
     }
 }
@@ -187,16 +194,16 @@ impl<'v> FileShapes<'v> {
     /// Combines the results of the components of a file.
     pub(super) fn new(calls: &FileCalls<'v>, components: Vec<Arc<ComponentShapes>>) -> Self {
         let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
-        let mut holding = HoldingProvisos::default();
+        let mut provisos = HoldingProvisos::default();
         for component in &components {
-            component.holding.0.iter().for_each(|(&callee, flags)| holding.add_call(callee, flags));
+            component.holding.0.iter().for_each(|(&callee, flags)| provisos.add_call(callee, flags));
             for (unit, outcome, summary) in &component.units {
                 outcomes.insert(*unit, outcome.clone());
                 procedures.extend(summary.clone().map(|summary| (*unit, summary)));
             }
         }
         for (unit, outcome) in &mut outcomes {
-            outcome.settle(holding.0.get(unit).map_or(&[], Vec::as_slice));
+            outcome.settle(provisos.0.get(unit).map_or(&[], Vec::as_slice));
         }
         let public = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
         FileShapes { tree: calls.procedures.tree, outcomes, procedures, public }
@@ -210,17 +217,17 @@ impl<'v> FileShapes<'v> {
 
     /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
     pub(super) fn kept(self) -> ShapesOfFile {
-        let mut kept = ShapesOfFile { procedures: self.public, ..ShapesOfFile::default() };
+        let mut file_shapes = ShapesOfFile { procedures: self.public, ..ShapesOfFile::default() };
         for (unit, outcome) in self.outcomes {
             let procedure = self.procedures.get(&unit);
             let takes_something = procedure.is_some_and(|procedure| !procedure.assumptions.is_empty());
             if takes_something || !outcome.undecided.is_empty() {
-                kept.listed.push(ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided));
+                file_shapes.listed.push(ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided));
             }
-            kept.counts.add(&outcome.counts);
-            kept.findings.push((outcome.findings, outcome.leaving));
+            file_shapes.counts.add(&outcome.counts);
+            file_shapes.findings.push((outcome.findings, outcome.leaving));
         }
-        kept
+        file_shapes
     }
 }
 
@@ -228,12 +235,12 @@ impl<'v> FileShapes<'v> {
 pub(super) fn dump(
     view: &FileView<'_>,
     program: &ProgramModel,
-    others: &SummaryLookup<'_, ShapesOfFile>,
+    summaries: &SummaryLookup<'_, ShapesOfFile>,
     solver: DecisionProcedure,
     facts: ProgramFacts<'_>,
 ) -> String {
     let request = FileRequest { solver, answers: Arc::default(), facts, possible: false, dump: true };
-    let schedule = Schedule::new(view, program, others);
+    let schedule = Schedule::new(view, program, summaries);
     let shapes = FileShapes::new(schedule.calls(), schedule.run(schedule.new_components(), &request, None));
     let texts =
         shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", shapes.tree.unit_path(unit), outcome.dump));
@@ -291,16 +298,16 @@ impl<'v> UnitAnalysis<'v> {
     pub(super) fn new(
         view: &'v FileView<'_>,
         calls: &'v FileCalls<'v>,
-        others: &'v SummaryLookup<'v, ShapesOfFile>,
-        asked: &'v FileRequest<'v>,
+        summaries: &'v SummaryLookup<'v, ShapesOfFile>,
+        request: &'v FileRequest<'v>,
     ) -> Self {
         let (tree, resolved, procedures) = (view.tree(), view.names(), &calls.procedures);
         UnitAnalysis {
-            context: FileContext { tree, resolved, calls, others },
+            context: FileContext { tree, resolved, calls, others: summaries },
             declared: DeclaredArrays::new(tree, resolved),
             initial: InitialValues::new(tree, resolved),
             changed_by_internal: procedures.changed_by_internal(&procedures.internal_effects()),
-            asked,
+            asked: request,
             path: view.path(),
             known: RefCell::default(),
             holding: RefCell::default(),
@@ -314,25 +321,27 @@ impl<'v> UnitAnalysis<'v> {
         if component.is_recursive {
             self.seed_cycle(&component.units);
         }
-        let outcomes: Vec<_> = component.units.iter().map(|&it| (it, self.unit(it, component.is_outermost))).collect();
-        let mut known = self.known.take();
-        let units = outcomes.into_iter().map(|(unit, outcome)| (unit, outcome, known.remove(&unit))).collect();
+        let outcomes: Vec<_> =
+            component.units.iter().map(|&unit| (unit, self.unit(unit, component.is_outermost))).collect();
+        let mut known_summaries = self.known.take();
+        let units =
+            outcomes.into_iter().map(|(unit, outcome)| (unit, outcome, known_summaries.remove(&unit))).collect();
         ComponentShapes { units, holding: self.holding.take() }
     }
 
     fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
         self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
-            .unwrap_or_else(|why| self.given_up(unit, why))
+            .unwrap_or_else(|reason| self.given_up(unit, reason))
     }
 
     /// Returns the result for a unit that cannot be analysed, which counts as one undecided obligation.
-    fn given_up(&self, unit: UnitId, why: NotAnalysed) -> UnitShapes {
+    fn given_up(&self, unit: UnitId, reason: NotAnalysed) -> UnitShapes {
         let tree = self.context.tree;
         let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
             obligations: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
-            why: why.to_string(),
+            why: reason.to_string(),
         };
         let counts = VerdictCounts { obligations: 1, undecided: 1, ..VerdictCounts::default() };
         UnitShapes { counts, undecided: vec![undecided], ..UnitShapes::default() }
@@ -385,42 +394,42 @@ impl<'v> UnitAnalysis<'v> {
     }
 
     fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        let mut judging = Judging { possible: self.asked.possible && is_outermost, ..Judging::default() };
-        analysed.walk(&mut judging);
-        let Judging { checked, mitigations, footprints, .. } = judging;
+        let mut visitor = Judging { possible: self.asked.possible && is_outermost, ..Judging::default() };
+        analysed.walk(&mut visitor);
+        let Judging { checked, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();
         let mut overruns = ReportedOverruns::default();
-        for (of, mitigation) in checked.iter().zip(mitigations) {
-            outcome.counts.note(of);
-            let mut finding = text::finding(analysed, of, &checked, is_outermost);
+        for (statement, mitigation) in checked.iter().zip(mitigations) {
+            outcome.counts.note(statement);
+            let mut finding = text::finding(analysed, statement, &checked, is_outermost);
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
                 finding.lower(mitigation);
             }
             if let Some(finding) = &mut finding {
                 if finding.severity > Severity::Note
-                    && let Some(consequence) = overruns.consequence(of)
+                    && let Some(consequence) = overruns.consequence(statement)
                 {
                     finding.lower(consequence);
                 }
-                provenance::explain(analysed, of, finding);
+                provenance::explain(analysed, statement, finding);
             }
-            outcome.undecided.extend(text::undecided(analysed, of));
-            if let Some(array) = of.leaves_bounds_of().filter(|_| finding.is_some()) {
+            outcome.undecided.extend(text::undecided(analysed, statement));
+            if let Some(array) = statement.leaves_bounds_of().filter(|_| finding.is_some()) {
                 outcome.leaving.push(OutOfBoundsFinding {
                     finding: outcome.findings.len(),
-                    statement: of.statement,
+                    statement: statement.statement,
                     array: array.to_owned(),
                 });
             }
             let has_error = finding.as_ref().is_some_and(|finding| finding.severity == Severity::Error);
-            if let Verdict::OnlyIf(_) = of.verdict {
+            if let Verdict::OnlyIf(_) = statement.verdict {
                 outcome.provisional.extend(finding.map(Box::new).map(Provisional::Equality));
             } else {
-                let overrun = of.proviso.as_ref().map(|_| Provisional::Overrun(outcome.findings.len()));
+                let overrun = statement.proviso.as_ref().map(|_| Provisional::Overrun(outcome.findings.len()));
                 outcome.provisional.extend(overrun);
                 outcome.findings.extend(finding);
             }
-            outcome.findings.extend(text::anomalies(analysed, of, has_error));
+            outcome.findings.extend(text::anomalies(analysed, statement, has_error));
         }
         outcome.findings.extend(provenance::contradictions(analysed));
         if self.asked.dump {

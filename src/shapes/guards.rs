@@ -15,27 +15,33 @@ impl ObligationCollector {
         let outer = self.guard();
         for obligation in self.found.obligations[first..].iter().filter(|obligation| obligation.regions.is_empty()) {
             let Subject::Subscript(subscript) = &obligation.subject else { continue };
-            let is_own = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
+            let is_operand_specific = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
             // An empty section or substring has no bounds to respect.
-            let own = Condition::all(
-                obligation.guard.conjuncts().iter().filter(is_own).chain([&subscript.is_not_empty]).cloned(),
+            let operand_guard = Condition::all(
+                obligation
+                    .guard
+                    .conjuncts()
+                    .iter()
+                    .filter(is_operand_specific)
+                    .chain([&subscript.is_not_empty])
+                    .cloned(),
             );
             for guard in
-                guards.iter().filter(|guard| guard.any_place(&mut |place| obligation.condition.mentions(place)))
+                guards.iter().filter(|guard| guard.any_place(&mut |variable| obligation.condition.mentions(variable)))
             {
-                let places = &point.unit.store.places;
-                let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| places.text(upper));
+                let variables = &point.unit.store.places;
+                let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| variables.text(upper));
                 self.found.anomalies.push(Anomaly {
                     rule: &rules::RELIES_ON_SHORT_CIRCUIT,
                     span: obligation.span,
-                    guard: Condition::all([outer.clone(), own.clone(), guard.not()]),
+                    guard: Condition::all([outer.clone(), operand_guard.clone(), guard.not()]),
                     meant: obligation.condition.clone(),
                     subjects: vec![subscript.array.clone()],
                     mitigation: (obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS).then_some(Mitigation::StringScan),
                     message: format!(
                         "'{}' is outside the bounds {}:{upper} when its guard fails, but may still be evaluated",
                         subscript.reference,
-                        places.text(&subscript.lower)
+                        variables.text(&subscript.lower)
                     ),
                 });
             }

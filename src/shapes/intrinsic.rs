@@ -84,8 +84,8 @@ impl ObligationCollector {
         (left, left_dimension, left_extent): (usize, usize, Term),
         (right, right_dimension, right_extent): (usize, usize, Term),
     ) {
-        let amount = |at: usize, dimension: usize, extent: Term| {
-            let text = arguments.text_at(point, at);
+        let amount = |position: usize, dimension: usize, extent: Term| {
+            let text = arguments.text_at(point, position);
             Amount::new(format!("dimension {dimension} of '{text}' has extent"), extent).with_owner(text)
         };
         let condition = Condition::equal(&left_extent, &right_extent);
@@ -103,14 +103,16 @@ impl ObligationCollector {
         if !point.is_integer(dim) {
             return None;
         }
-        let (value, most) = (point.integer(dim), constant(rank as i64));
-        let within = Condition::at_most(&constant(1), &value)
-            .zip(Condition::at_most(&value, &most))
+        let (value, upper_bound) = (point.integer(dim), constant(rank as i64));
+        let in_range = Condition::at_most(&constant(1), &value)
+            .zip(Condition::at_most(&value, &upper_bound))
             .map(|(from, to)| Condition::all([from, to]));
-        let subject =
-            Subject::Sizes { there: Amount::new("the rank is", most), needed: Amount::new("DIM is", value.clone()) };
-        self.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, within, subject);
-        usize::try_from(value.as_constant()?).ok()?.checked_sub(1).filter(|&at| at < rank)
+        let subject = Subject::Sizes {
+            there: Amount::new("the rank is", upper_bound),
+            needed: Amount::new("DIM is", value.clone()),
+        };
+        self.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, in_range, subject);
+        usize::try_from(value.as_constant()?).ok()?.checked_sub(1).filter(|&index| index < rank)
     }
 
     /// Collects the obligations of a reduction such as SUM or MAXLOC, and returns the extents of its result.
@@ -126,7 +128,9 @@ impl ObligationCollector {
         }
         let Some(dim) = dim else {
             // An argument in the position of DIM that is not an array may be DIM.
-            if arguments.expression("dim").is_some_and(|of| arguments.shape_of(of).is_none_or(|shape| shape.is_empty()))
+            if arguments
+                .expression("dim")
+                .is_some_and(|argument| arguments.shape_of(argument).is_none_or(|shape| shape.is_empty()))
             {
                 return None;
             }
@@ -136,23 +140,23 @@ impl ObligationCollector {
             return index_vector(&array?);
         };
         let mut array = array?;
-        let at = self.dimension(point, dim, array.len(), span)?;
-        array.remove(at);
+        let dimension_index = self.dimension(point, dim, array.len(), span)?;
+        array.remove(dimension_index);
         Some(array)
     }
 
     /// Collects the obligations of CSHIFT or EOSHIFT, and returns the extents of the result.
     fn shifted(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let array = arguments.first_shape()?.to_vec();
-        let at = match arguments.expression("dim") {
+        let dimension_index = match arguments.expression("dim") {
             Some(dim) => self.dimension(point, dim, array.len(), span),
             None => (!array.is_empty()).then_some(0),
         };
         for keyword in ["shift", "boundary"] {
-            if let (Some(at), Some(position)) = (at, arguments.function.position(keyword))
+            if let (Some(dimension_index), Some(position)) = (dimension_index, arguments.function.position(keyword))
                 && let Some(shape) = arguments.shape_named(keyword).filter(|shape| shape.len() + 1 == array.len())
             {
-                let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != at + 1);
+                let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != dimension_index + 1);
                 for (left, right) in rest.zip((1..).zip(shape)) {
                     self.equal_extents(point, arguments, span, (0, left.0, left.1), (position, right.0, right.1));
                 }
@@ -164,15 +168,15 @@ impl ObligationCollector {
     fn spread(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mut array = arguments.first_shape()?.to_vec();
         let dim = arguments.expression("dim")?;
-        let at = self.dimension(point, dim, array.len() + 1, span)?;
+        let dimension_index = self.dimension(point, dim, array.len() + 1, span)?;
         let copies = point.integer(arguments.expression("ncopies")?);
-        array.insert(at, maximum(vec![constant(0), copies])?);
+        array.insert(dimension_index, maximum(vec![constant(0), copies])?);
         Some(array)
     }
 
     fn reshaped(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
-        let wanted = arguments.expression("shape")?;
-        let extents = match &wanted.kind {
+        let shape_argument = arguments.expression("shape")?;
+        let extents = match &shape_argument.kind {
             ExpressionKind::ArrayConstructor { values, .. } => {
                 let is_scalar = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
                 if !values.iter().all(|value| is_scalar(value) && point.is_integer(value)) {
@@ -193,8 +197,8 @@ impl ObligationCollector {
             }
             ExpressionKind::Reference(reference) => {
                 let (function, list) = point.context().intrinsic(reference)?;
-                let of = list.items.first()?.expression().filter(|_| function.name == "shape")?;
-                point.shape(of)?
+                let argument = list.items.first()?.expression().filter(|_| function.name == "shape")?;
+                point.shape(argument)?
             }
             ExpressionKind::Literal(_)
             | ExpressionKind::Complex(_)
@@ -210,22 +214,22 @@ impl ObligationCollector {
             | ExpressionKind::Repeat(..) => return None,
         };
         for extent in &extents {
-            let Some(meant) = Condition::at_most(&constant(0), extent) else { continue };
+            let Some(non_negative_condition) = Condition::at_most(&constant(0), extent) else { continue };
             let message =
                 format!("The result of RESHAPE has a negative extent ({})", point.unit.store.places.text(extent));
-            self.anomaly(&rules::EXTENT_NEGATIVE, span, meant, message, Vec::new());
+            self.anomaly(&rules::EXTENT_NEGATIVE, span, non_negative_condition, message, Vec::new());
         }
         if arguments.expression("pad").is_none()
             && let Some(source) = arguments.first_shape()
         {
             let count =
                 |extents: &[Term]| extents.iter().try_fold(constant(1), |count, extent| product(&count, extent));
-            if let (Some(there), Some(needed)) = (count(source), count(&extents)) {
+            if let (Some(available), Some(required)) = (count(source), count(&extents)) {
                 let text = arguments.text_at(point, 0);
-                let condition = Condition::at_most(&needed, &there);
+                let condition = Condition::at_most(&required, &available);
                 let subject = Subject::Sizes {
-                    there: Amount::of_elements(format!("'{text}' has"), there).with_owner(text),
-                    needed: Amount::new("SHAPE needs", needed),
+                    there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
+                    needed: Amount::new("SHAPE needs", required),
                 };
                 let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
                 self.under(Condition::all(not_negative), |collector| {
@@ -250,12 +254,14 @@ impl ObligationCollector {
     /// enclosing procedure is responsible for passing arrays whose shapes conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
         for item in &arguments.list.items {
-            let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };
+            let Some(ExpressionKind::Reference(reference)) = item.expression().map(|argument| &argument.kind) else {
+                continue;
+            };
             let Some(symbol) = reference.as_name().and_then(|_| point.symbol(reference)) else { continue };
-            let of = point.unit.code.resolved.symbol(symbol);
-            let is_explicit = of.shape.as_ref().is_some_and(|shape| shape.is_explicit);
-            if of.is_dummy && !is_explicit {
-                let name = point.unit.code.tree.names.text(of.name);
+            let variable = point.unit.code.resolved.symbol(symbol);
+            let is_explicit = variable.shape.as_ref().is_some_and(|shape| shape.is_explicit);
+            if variable.is_dummy && !is_explicit {
+                let name = point.unit.code.tree.names.text(variable.name);
                 let arrays = self.found.arrays.iter_mut().filter(|array| array.name == name);
                 arrays.for_each(|array| array.is_contract = true);
             }
@@ -265,7 +271,8 @@ impl ObligationCollector {
     fn packed(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask");
         if let Some(mask) = mask.filter(|mask| !mask.is_empty()) {
-            let text = |name: &str| arguments.expression(name).map(|of| point.text(of.span)).unwrap_or_default();
+            let text =
+                |name: &str| arguments.expression(name).map(|argument| point.text(argument.span)).unwrap_or_default();
             let pair = ((arguments.shape_at(0).map(<[Term]>::to_vec), text("array")), (Some(mask), text("mask")));
             self.conforming(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
         }
@@ -284,7 +291,8 @@ impl ObligationCollector {
     fn unpacked(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask")?;
         if let Some(field) = arguments.shape_named("field").filter(|field| !field.is_empty()) {
-            let text = |name: &str| arguments.expression(name).map(|of| point.text(of.span)).unwrap_or_default();
+            let text =
+                |name: &str| arguments.expression(name).map(|argument| point.text(argument.span)).unwrap_or_default();
             let pair = ((Some(mask.clone()), text("mask")), (Some(field), text("field")));
             self.conforming(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
         }
@@ -309,7 +317,7 @@ impl<'a> IntrinsicArguments<'a> {
     /// Returns the source text of the actual argument that corresponds to the intrinsic's dummy argument at position
     /// `dummy`.
     fn text_at(&self, point: &Point<'_, '_>, dummy: usize) -> String {
-        self.position(dummy).map(|at| point.text(self.list.items[at].span)).unwrap_or_default()
+        self.position(dummy).map(|index| point.text(self.list.items[index].span)).unwrap_or_default()
     }
 
     fn expression(&self, keyword: &str) -> Option<&'a Expression> {
@@ -318,9 +326,12 @@ impl<'a> IntrinsicArguments<'a> {
 
     /// Returns the shape that was computed for one of the intrinsic's actual arguments.
     fn shape_of(&self, expression: &Expression) -> Extents {
-        let at =
-            self.list.items.iter().position(|item| item.expression().is_some_and(|of| std::ptr::eq(of, expression)))?;
-        self.shapes[at].clone()
+        let index = self
+            .list
+            .items
+            .iter()
+            .position(|item| item.expression().is_some_and(|argument| std::ptr::eq(argument, expression)))?;
+        self.shapes[index].clone()
     }
 
     fn shape_named(&self, keyword: &str) -> Extents {

@@ -65,18 +65,18 @@ impl ObligationCollector {
                 self.anomaly(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
             }
             let Some((available, has_elements)) = available(point, actual) else { continue };
-            let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
+            let Some(required) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
                 continue;
             };
             let wants_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
             let guard = Condition::all(wants_elements);
-            let condition = Condition::at_most(&needed, &available)
-                .map(|enough| Condition::all(has_elements.into_iter().chain([enough])));
-            let tolerance = unused_surplus(&extents, &needed, &accessed, &available);
+            let condition = Condition::at_most(&required, &available)
+                .map(|size_condition| Condition::all(has_elements.into_iter().chain([size_condition])));
+            let tolerance = unused_surplus(&extents, &required, &accessed, &available);
             let text = point.text(actual.span);
             let subject = Subject::Sizes {
                 there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
-                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed).with_owner(dummy),
+                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), required).with_owner(dummy),
             };
             self.under(guard, |collector| {
                 collector.require_tolerantly(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
@@ -92,25 +92,29 @@ fn permuted(
     guard: &Condition,
     dummy: &str,
     actual: &Expression,
-    wanted: &[Term],
+    dummy_extents: &[Term],
 ) -> Option<String> {
     let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-    let is_whole = reference.parts.last().is_some_and(|part| part.lists.is_empty());
+    let is_whole_array = reference.parts.last().is_some_and(|part| part.lists.is_empty());
     let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
-    let dimensions = point.dimensions(reference).filter(|_| is_whole)?;
-    let own = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<Term>>>()?;
+    let dimensions = point.dimensions(reference).filter(|_| is_whole_array)?;
+    let actual_extents = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<Term>>>()?;
     let sorted = |extents: &[Term]| {
         let mut extents = extents.to_vec();
         extents.sort();
         extents
     };
-    if has_same_layout(&own, wanted) || sorted(&own) != sorted(wanted) {
+    if has_same_layout(&actual_extents, dummy_extents) || sorted(&actual_extents) != sorted(dummy_extents) {
         return None;
     }
-    let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
-    let differing = [point.reached.clone(), guard.clone(), Condition::all(same).not()];
-    let differing = point.unit.checker().with_known(differing, true);
-    if point.unit.solver.is_impossible(&differing) {
+    let equalities = actual_extents
+        .iter()
+        .zip(dummy_extents)
+        .map(|(actual_extent, dummy_extent)| Condition::equal(actual_extent, dummy_extent))
+        .collect::<Option<Vec<_>>>()?;
+    let conditions = [point.reached.clone(), guard.clone(), Condition::all(equalities).not()];
+    let query = point.unit.checker().with_known(conditions, true);
+    if point.unit.solver.is_impossible(&query) {
         return None;
     }
     let list = |extents: &[Term]| {
@@ -120,8 +124,8 @@ fn permuted(
     let text = point.text(actual.span);
     Some(format!(
         "'{text}' has extents ({}), but the dummy argument '{dummy}' has them in a different order: ({})",
-        list(&own),
-        list(wanted)
+        list(&actual_extents),
+        list(dummy_extents)
     ))
 }
 
@@ -134,8 +138,8 @@ fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &
     // A leading extent that is too large shifts every column but the first, so an extent of 1 proves nothing.
     let variable_extents = extents.iter().filter(|extent| extent.as_constant().is_none());
     let has_columns = variable_extents.filter_map(|extent| Condition::at_most(&constant(2), extent));
-    let fits = accessed.iter().filter_map(|end| Condition::at_most(end, available));
-    Some(Tolerance::UnusedSurplus(Condition::all(fits.chain(has_columns))))
+    let fit_conditions = accessed.iter().filter_map(|end| Condition::at_most(end, available));
+    Some(Tolerance::UnusedSurplus(Condition::all(fit_conditions.chain(has_columns))))
 }
 
 /// Returns the number of array elements that an actual argument passes. The number is valid only if the argument is not

@@ -66,12 +66,12 @@ impl ShapesOfFile {
     /// Returns the findings. `describe` supplies a note on the reads of each array that is accessed out of bounds.
     pub fn findings(&self, view: &FileView<'_>, describe: Option<DescribeReads>) -> Vec<Finding> {
         let (mut findings, mut indices, mut reads) = (Vec::new(), Vec::new(), Vec::new());
-        for (of_unit, out_of_bounds) in &self.findings {
+        for (unit_findings, out_of_bounds) in &self.findings {
             for OutOfBoundsFinding { finding, statement, array } in out_of_bounds {
                 indices.push(findings.len() + finding);
                 reads.push((*statement, array.as_str()));
             }
-            findings.extend(of_unit.iter().cloned());
+            findings.extend(unit_findings.iter().cloned());
         }
         if let Some(describe) = describe.filter(|_| !reads.is_empty()) {
             for (index, notes) in indices.into_iter().zip(describe(view, &reads)) {

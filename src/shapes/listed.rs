@@ -59,8 +59,8 @@ impl ListedProcedure {
         procedure: Option<Arc<ProcedureSummary>>,
         undecided: Vec<UndecidedStatement>,
     ) -> Self {
-        let of = &tree.units[unit];
-        let span = tree.statements[of.opening.unwrap_or(of.first)].span;
+        let program_unit = &tree.units[unit];
+        let span = tree.statements[program_unit.opening.unwrap_or(program_unit.first)].span;
         ListedProcedure { unit: tree.unit_path(unit), span, procedure, undecided, shown: Shown::default() }
     }
 
@@ -70,17 +70,19 @@ impl ListedProcedure {
 
     /// Returns the preconditions in order, each with its rule and text.
     fn obligations(&self) -> impl Iterator<Item = (&Assumption, &'static Rule, &str)> {
-        self.procedure.iter().flat_map(|procedure| &procedure.assumptions).flat_map(|one| {
-            let others = one.others.iter().map(|(rule, text)| (*rule, text.as_str()));
-            std::iter::once((one.rule, one.text.as_str())).chain(others).map(move |(rule, text)| (one, rule, text))
+        self.procedure.iter().flat_map(|procedure| &procedure.assumptions).flat_map(|assumption| {
+            let other_obligations = assumption.others.iter().map(|(rule, text)| (*rule, text.as_str()));
+            std::iter::once((assumption.rule, assumption.text.as_str()))
+                .chain(other_obligations)
+                .map(move |(rule, text)| (assumption, rule, text))
         })
     }
 
     /// Returns the undecided checks, each with its statement, rule and text.
     fn open(&self) -> impl Iterator<Item = (&UndecidedStatement, &'static Rule, &str)> {
-        self.undecided
-            .iter()
-            .flat_map(|one| one.obligations.iter().map(move |(rule, text)| (one, *rule, text.as_str())))
+        self.undecided.iter().flat_map(|statement| {
+            statement.obligations.iter().map(move |(rule, text)| (statement, *rule, text.as_str()))
+        })
     }
 }
 
@@ -98,36 +100,40 @@ impl Entry for ListedProcedure {
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
         let line = |text: &str, source: String| format!("{faint}={faint:#} {good}{text}{good:#}  {source}");
-        let granted = self.obligations().filter(|_| self.shown.assumptions);
-        let mut lines: Vec<String> = granted.map(|(one, rule, text)| line(text, source_of(one, rule))).collect();
+        let preconditions = self.obligations().filter(|_| self.shown.assumptions);
+        let mut lines: Vec<String> =
+            preconditions.map(|(assumption, rule, text)| line(text, source_of(assumption, rule))).collect();
         let open = self.open().filter(|_| self.shown.undecided);
-        lines.extend(open.map(|(one, rule, text)| line(text, source_of_undecided(one, rule))));
+        lines.extend(open.map(|(statement, rule, text)| line(text, source_of_undecided(statement, rule))));
         lines.dedup();
         lines
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let sentence = |text: &str, source: String| (self.span, format!("{} requires {text}  {source}", self.name()));
-        let granted = self.obligations().filter(|_| self.shown.assumptions);
+        let preconditions = self.obligations().filter(|_| self.shown.assumptions);
         let open = self.open().filter(|_| self.shown.undecided);
-        let granted = granted.map(|(one, rule, text)| sentence(text, source_of(one, rule)));
-        granted.chain(open.map(|(one, rule, text)| sentence(text, source_of_undecided(one, rule)))).collect()
+        let precondition_sentences =
+            preconditions.map(|(assumption, rule, text)| sentence(text, source_of(assumption, rule)));
+        precondition_sentences
+            .chain(open.map(|(statement, rule, text)| sentence(text, source_of_undecided(statement, rule))))
+            .collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {
         let (path, start, _) = texts.locate(self.span);
-        let requires = self.obligations().map(|(one, rule, text)| AssumptionRecord {
+        let requires = self.obligations().map(|(assumption, rule, text)| AssumptionRecord {
             text,
             rule: rule.code,
-            path: path_text(&one.file),
-            line: one.line,
-            exact: one.is_exact,
+            path: path_text(&assumption.file),
+            line: assumption.line,
+            exact: assumption.is_exact,
         });
-        let undecided = self.open().map(|(one, rule, text)| UndecidedRecord {
+        let undecided = self.open().map(|(statement, rule, text)| UndecidedRecord {
             text,
             rule: rule.code,
-            line: one.line,
-            why: &one.why,
+            line: statement.line,
+            why: &statement.why,
         });
         ShapesProcedureRecord {
             procedure: &self.unit,
@@ -140,13 +146,13 @@ impl Entry for ListedProcedure {
 }
 
 /// Formats `exact` or `approx.`, the rule code and the source line of a precondition.
-fn source_of(one: &Assumption, rule: &Rule) -> String {
-    format!("{}  {}  line {}", if one.is_exact { "exact" } else { "approx." }, rule.code, one.line)
+fn source_of(assumption: &Assumption, rule: &Rule) -> String {
+    format!("{}  {}  line {}", if assumption.is_exact { "exact" } else { "approx." }, rule.code, assumption.line)
 }
 
 /// Formats the rule, line and reason of an undecided check.
-fn source_of_undecided(one: &UndecidedStatement, rule: &Rule) -> String {
-    format!("undecided  {}  line {}  ({})", rule.code, one.line, one.why)
+fn source_of_undecided(statement: &UndecidedStatement, rule: &Rule) -> String {
+    format!("undecided  {}  line {}  ({})", rule.code, statement.line, statement.why)
 }
 
 /// A procedure in the JSON output.

@@ -33,24 +33,24 @@ impl<'j> ReportedOverruns<'j> {
 
 /// Returns the reason why the finding of a statement is only a note, if there is one.
 pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<Mitigation> {
-    let blamed: Vec<&Obligation> = match &checked.verdict {
+    let blamed_obligations: Vec<&Obligation> = match &checked.verdict {
         Verdict::Fails(number, _) => vec![&checked.obligations[*number]],
         Verdict::Contradicts(_) | Verdict::OnlyIf(_) => {
-            checked.open.iter().map(|&at| &checked.obligations[at]).collect()
+            checked.open.iter().map(|&index| &checked.obligations[index]).collect()
         }
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
     };
-    for obligation in blamed {
-        let reached = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
-        let found = tolerated(unit, checked, obligation)
-            .or_else(|| switch(unit, &reached))
-            .or_else(|| empty_array(unit, obligation, &reached))
-            .or_else(|| empty_argument(unit, obligation, &reached))
-            .or_else(|| configured_size(unit, checked, obligation, &reached))
-            .or_else(|| unused_option(unit, obligation, &reached))
+    for obligation in blamed_obligations {
+        let guarded_path = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
+        let reason = tolerated(unit, checked, obligation)
+            .or_else(|| switch(unit, &guarded_path))
+            .or_else(|| empty_array(unit, obligation, &guarded_path))
+            .or_else(|| empty_argument(unit, obligation, &guarded_path))
+            .or_else(|| configured_size(unit, checked, obligation, &guarded_path))
+            .or_else(|| unused_option(unit, obligation, &guarded_path))
             .or_else(|| zero_capacity(unit, checked, obligation));
-        if found.is_some() {
-            return found;
+        if reason.is_some() {
+            return reason;
         }
     }
     match &checked.verdict {
@@ -81,38 +81,42 @@ fn tolerated(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, obligation
 /// Returns whether a conjunct of a path condition comes from a branch, and does not concern a loop range or loop
 /// counter.
 fn is_test(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
-    !part.any_place(&mut |place| unit.store.places.info(place).origin == PlaceOrigin::Counted)
+    !part.any_place(&mut |variable| unit.store.places.info(variable).origin == PlaceOrigin::Counted)
 }
 
-fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
+fn switch(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Option<Mitigation> {
     let is_simple = |part: &&Condition| matches!(part, Condition::Logical(..) | Condition::Compare(..));
-    let is_constant = |part: &&Condition| !part.any_place(&mut |place| !unit.is_named_constant(place));
-    let mut places = Vec::new();
-    reached.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut places);
-    Some(Mitigation::Switch { name: unit.store.places.info(*places.first()?).text.to_string() })
+    let is_constant = |part: &&Condition| !part.any_place(&mut |variable| !unit.is_named_constant(variable));
+    let mut variables = Vec::new();
+    path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut variables);
+    Some(Mitigation::Switch { name: unit.store.places.info(*variables.first()?).text.to_string() })
 }
 
 /// Recognises a branch that is reached only if the subscripted array is empty. For example, the array is declared as
 /// `depth(nr)`, a switch sets `level = nr` or `level = -1`, and `if (level == -1) x = depth(k)` follows.
-fn empty_array(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, reached: &Condition) -> Option<Mitigation> {
+fn empty_array(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, path_condition: &Condition) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { array, lower, upper: Some(upper), .. }) = &obligation.subject else {
         return None;
     };
-    let has_elements =
-        Condition::at_most(lower, upper).filter(|it| !matches!(it, Condition::True | Condition::False))?;
-    if has_elements.any_place(&mut |place| !unit.is_named_constant(place)) {
+    let has_elements = Condition::at_most(lower, upper)
+        .filter(|condition| !matches!(condition, Condition::True | Condition::False))?;
+    if has_elements.any_place(&mut |variable| !unit.is_named_constant(variable)) {
         return None;
     }
-    let question = unit.store.with_definitions(Condition::all([reached.clone(), has_elements]));
+    let question = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
     unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray { array: array.clone() })
 }
 
 /// Recognises a call that passes an array without elements. Its size is then 0, or a negative number that serves as a
 /// flag.
-fn empty_argument(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, reached: &Condition) -> Option<Mitigation> {
-    let Subject::Sizes { there, .. } = &obligation.subject else { return None };
-    let has_elements = Condition::at_most(&Term::constant(1), &there.number).filter(|_| there.of_elements)?;
-    let question = unit.store.with_definitions(Condition::all([reached.clone(), has_elements]));
+fn empty_argument(
+    unit: &mut SymbolicUnit<'_>,
+    obligation: &Obligation,
+    path_condition: &Condition,
+) -> Option<Mitigation> {
+    let Subject::Sizes { there: available, .. } = &obligation.subject else { return None };
+    let has_elements = Condition::at_most(&Term::constant(1), &available.number).filter(|_| available.of_elements)?;
+    let question = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
     unit.solver.is_impossible(&[question]).then_some(Mitigation::EmptyArgument)
 }
 
@@ -122,13 +126,14 @@ fn configured_size(
     unit: &mut SymbolicUnit<'_>,
     checked: &CheckedStatement,
     obligation: &Obligation,
-    reached: &Condition,
+    path_condition: &Condition,
 ) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { array, value, lower, upper: Some(upper), .. }) = &obligation.subject
     else {
         return None;
     };
-    let is_configured = checked.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
+    let is_configured =
+        checked.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_named_bounds);
     let only_upper = upper.as_constant().or_else(|| unit.checker().only_value(&Condition::True, upper));
     let has_one_element = only_upper.is_some() && only_upper == lower.as_constant();
     let is_set_elsewhere = upper.as_constant().is_none() || !unit.fact_sources(&[], &[array.as_str()]).is_empty();
@@ -139,17 +144,22 @@ fn configured_size(
         return Some(Mitigation::Placeholder { array: array.clone() });
     }
     let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);
-    for place in tested_numbers(unit, reached) {
-        let fits = Condition::at_most(&place_term(place), upper)?;
-        let fits_here = unit.store.with_definitions(Condition::all([reached.clone(), fits.clone()]));
-        let fits_elsewhere = unit.store.with_definitions(fits);
-        if !unit.solver.is_impossible(&[fits_here]) || unit.solver.is_impossible(&[fits_elsewhere]) {
+    for tested_variable in tested_numbers(unit, path_condition) {
+        let fit_condition = Condition::at_most(&place_term(tested_variable), upper)?;
+        let fits_on_path = unit.store.with_definitions(Condition::all([path_condition.clone(), fit_condition.clone()]));
+        let fits_elsewhere = unit.store.with_definitions(fit_condition);
+        if !unit.solver.is_impossible(&[fits_on_path]) || unit.solver.is_impossible(&[fits_elsewhere]) {
             continue;
         }
         // The variable must be a count of the array's elements: it limits the subscript, or it selects this case.
-        let limits = |part: &Condition| part.mentions(place) && part.any_place(&mut |it| in_subscript.contains(&it));
-        if reached.conjuncts().iter().any(limits) || unit.checker().only_value(reached, &place_term(place)).is_some() {
-            let variable = unit.store.places.info(place).text.to_string();
+        let limits = |part: &Condition| {
+            part.mentions(tested_variable)
+                && part.any_place(&mut |other_variable| in_subscript.contains(&other_variable))
+        };
+        if path_condition.conjuncts().iter().any(limits)
+            || unit.checker().only_value(path_condition, &place_term(tested_variable)).is_some()
+        {
+            let variable = unit.store.places.info(tested_variable).text.to_string();
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
@@ -163,16 +173,20 @@ fn configured_size(
 }
 
 /// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.
-fn unused_option(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, reached: &Condition) -> Option<Mitigation> {
+fn unused_option(
+    unit: &mut SymbolicUnit<'_>,
+    obligation: &Obligation,
+    path_condition: &Condition,
+) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { value, .. }) = &obligation.subject else { return None };
-    if !reached.conjuncts().iter().any(|part| is_test(unit, part)) {
+    if !path_condition.conjuncts().iter().any(|part| is_test(unit, part)) {
         return None;
     }
 
-    let (&Atom::SymbolicVariable(place), 1) = value.single_term().filter(|_| value.constant_term() == 0)? else {
+    let (&Atom::SymbolicVariable(variable), 1) = value.single_term().filter(|_| value.constant_term() == 0)? else {
         return None;
     };
-    let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return None };
+    let PlaceOrigin::Entry(entry) = &unit.store.places.info(variable).origin else { return None };
     let is_unused =
         matches!(entry.root, EntryVariable::Global(_)) && unit.checker().only_value(&Condition::True, value) == Some(0);
     is_unused.then(|| Mitigation::UnusedIndex { name: unit.store.places.text(value) })
@@ -189,8 +203,9 @@ fn zero_capacity(
     match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, lower, upper, .. }) => {
             let is_empty = Condition::at_most(lower, upper.as_ref()?) == Some(Condition::False);
-            let is_unused = checked.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
-                || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
+            let is_unused =
+                checked.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_zero_capacity)
+                    || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
             is_unused.then(|| Mitigation::ZeroCapacity { name: array.clone() })
         }
         Subject::Callee { .. } => {
@@ -211,12 +226,14 @@ fn zero_capacity(
 
 /// Returns the integer variables of a condition, excluding loop counters.
 fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
-    let (mut places, truths) = (Vec::new(), truths(condition));
-    condition.places(&mut places);
-    places.sort_unstable();
-    places.dedup();
-    places.retain(|place| !truths.contains(place) && unit.store.places.info(*place).origin != PlaceOrigin::Counted);
-    places
+    let (mut variables, truths) = (Vec::new(), truths(condition));
+    condition.places(&mut variables);
+    variables.sort_unstable();
+    variables.dedup();
+    variables.retain(|variable| {
+        !truths.contains(variable) && unit.store.places.info(*variable).origin != PlaceOrigin::Counted
+    });
+    variables
 }
 
 /// Recognises a branch that is taken only if the result of a search or call lies beyond the end of the array, which may
@@ -227,22 +244,22 @@ fn untracked_test(
     obligation: &Obligation,
 ) -> Option<Mitigation> {
     let Subject::Subscript(subscript) = &obligation.subject else { return None };
-    let mut places = Vec::new();
-    places_of(&subscript.value, &mut places);
-    let untracked = places.into_iter().find(|&place| unit.store.is_opaque(place))?;
-    let reached = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
-    let (tests, others): (Vec<Condition>, Vec<Condition>) =
-        reached.conjuncts().iter().cloned().partition(|part| part.mentions(untracked) && is_test(unit, part));
+    let mut variables = Vec::new();
+    places_of(&subscript.value, &mut variables);
+    let untracked = variables.into_iter().find(|&variable| unit.store.is_opaque(variable))?;
+    let guarded_path = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
+    let (tests, other_conjuncts): (Vec<Condition>, Vec<Condition>) =
+        guarded_path.conjuncts().iter().cloned().partition(|part| part.mentions(untracked) && is_test(unit, part));
     if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
         return None;
     }
     let within_array = Condition::at_most(&place_term(untracked), subscript.upper.as_ref()?)?;
-    let within_array = unit.store.with_definitions(Condition::all([reached, within_array]));
+    let within_array = unit.store.with_definitions(Condition::all([guarded_path, within_array]));
     if !unit.solver.is_impossible(&[within_array]) {
         return None;
     }
     let without_tests =
-        unit.store.with_definitions(Condition::all(others.into_iter().chain([obligation.condition.clone()])));
+        unit.store.with_definitions(Condition::all(other_conjuncts.into_iter().chain([obligation.condition.clone()])));
     let name = unit.store.places.info(untracked).text.to_string();
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest { name })
 }
@@ -251,21 +268,22 @@ fn untracked_test(
 /// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a
 /// case that another argument selects, as in `if (rule == 2)`.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
-    let is_argument = |place| is_argument_value(unit, place);
-    let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
+    let is_argument = |variable| is_argument_value(unit, variable);
+    let is_unit_extent = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
     let selects_case = |test: &Condition| {
         let Condition::Compare(Relation::Zero, term) = test else { return false };
-        let is_selector = |place| is_argument(place) && !any_place(&equality.left.1, &mut |size| size == place);
+        let is_selector =
+            |variable| is_argument(variable) && !any_place(&equality.left.1, &mut |size| size == variable);
         term.constant_term() != 0 && term.atoms().count() == 1 && any_place(term, &mut { is_selector })
     };
-    let is_of_call = |obligation: &Obligation| {
+    let comes_from_call = |obligation: &Obligation| {
         obligation.rule == &rules::ARGUMENT_TOO_SMALL || matches!(obligation.subject, Subject::Callee { .. })
     };
     equality.right.is_none()
         && (checked.reached.conjuncts().iter().any(selects_case)
-            || any_place(&equality.left.1, &mut |place| !is_argument(place))
-            || checked.open.iter().any(|&at| is_of_call(&checked.obligations[at]))
-            || checked.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
+            || any_place(&equality.left.1, &mut |variable| !is_argument(variable))
+            || checked.open.iter().any(|&index| comes_from_call(&checked.obligations[index]))
+            || checked.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_unit_extent)))
 }
 
 /// Returns whether code that works only if two extents are equal may be written that way on purpose, as most code for
@@ -273,17 +291,17 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equ
 /// does not receive them if it only matches the whole shape of an array that is allocated elsewhere.
 fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
     let Some((_, right)) = &equality.right else { return false };
-    let is_set_elsewhere = |extent: &Term| any_place(extent, &mut |place| !is_argument_value(unit, place));
+    let is_set_elsewhere = |extent: &Term| any_place(extent, &mut |variable| !is_argument_value(unit, variable));
     let matches_shapes =
-        checked.open.iter().all(|&at| matches!(checked.obligations[at].subject, Subject::Shapes { .. }));
+        checked.open.iter().all(|&index| matches!(checked.obligations[index].subject, Subject::Shapes { .. }));
     is_set_elsewhere(right)
         || is_set_elsewhere(&equality.left.1)
         || matches_shapes && !unit.fact_sources(&[], &[equality.array.as_str()]).is_empty()
 }
 
 /// Returns whether a symbolic variable is the value of a dummy argument on entry.
-fn is_argument_value(unit: &SymbolicUnit<'_>, place: SymbolicVariable) -> bool {
-    let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
+fn is_argument_value(unit: &SymbolicUnit<'_>, variable: SymbolicVariable) -> bool {
+    let PlaceOrigin::Entry(entry) = &unit.store.places.info(variable).origin else { return false };
     matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value))
 }
 
@@ -309,16 +327,17 @@ pub(super) fn within_actual(
             let offset = difference(value, lower)?;
             let below_start = unit.store.largest_value(&loops, &offset.clone().checked_mul(-1)?)?;
             let slices = unit.store.largest_value(&loops, &offset)?.checked_add_constant(1)?;
-            let needed = product(&slices, &element_count(dimensions.get(..rank - 1)?)?)?;
+            let required = product(&slices, &element_count(dimensions.get(..rank - 1)?)?)?;
             let is_above_start = Condition::at_most(&below_start, &Term::constant(0))?;
-            let has_elements = dimensions.iter().filter_map(|it| Condition::at_most(&it.lower, it.upper.as_ref()?));
-            let is_within = Condition::all([is_above_start, Condition::at_most(&needed, &storage)?]);
+            let has_elements =
+                dimensions.iter().filter_map(|bounds| Condition::at_most(&bounds.lower, bounds.upper.as_ref()?));
+            let is_within = Condition::all([is_above_start, Condition::at_most(&required, &storage)?]);
             Some(Condition::implies(&Condition::all(has_elements), is_within))
         }
-        Subject::Sizes { there, needed }
+        Subject::Sizes { there: available, needed: required }
             if obligation.rule == &rules::ARGUMENT_TOO_SMALL && access.span == obligation.span =>
         {
-            let missing = unit.store.largest_value(&loops, &difference(&needed.number, &there.number)?)?;
+            let missing = unit.store.largest_value(&loops, &difference(&required.number, &available.number)?)?;
             Condition::at_most(&sum(&element_count(&dimensions)?, &missing)?, &storage)
         }
         Subject::Subscript(_) | Subject::Sizes { .. } | Subject::Shapes { .. } | Subject::Callee { .. } => None,

@@ -12,17 +12,18 @@ const MAX_SOURCES: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
 pub(super) fn explain(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
-    let blamed: Vec<&Obligation> = match (&checked.verdict, &checked.counterexample) {
+    let blamed_obligations: Vec<&Obligation> = match (&checked.verdict, &checked.counterexample) {
         (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&checked.obligations[*number]],
         _ => checked.open.iter().map(|&number| &checked.obligations[number]).collect(),
     };
-    let mut conditions: Vec<Condition> = blamed.iter().map(|obligation| obligation.condition.clone()).collect();
+    let mut conditions: Vec<Condition> =
+        blamed_obligations.iter().map(|obligation| obligation.condition.clone()).collect();
     // The range of a loop matters if a subscript depends on its variable.
-    let places = unit.store.closure(&conditions);
-    let is_related = |part: &&Condition| part.any_place(&mut |place| places.contains(&place));
+    let variables = unit.store.closure(&conditions);
+    let is_related = |part: &&Condition| part.any_place(&mut |variable| variables.contains(&variable));
     conditions.extend(checked.reached.conjuncts().iter().filter(is_related).cloned());
     let mut arrays: Vec<&str> = Vec::new();
-    for obligation in blamed {
+    for obligation in blamed_obligations {
         match &obligation.subject {
             Subject::Subscript(subscript) => arrays.push(&subscript.array),
             Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => {
@@ -42,9 +43,9 @@ pub(super) fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for FactContradiction { fact, is_assigned, sources } in unit.contradicted_facts() {
         let first = tree.statements[tree.units[unit.code.flow.unit].first].span;
-        let (text, place, name) = (&fact.text, &fact.place, tree.unit_path(unit.code.flow.unit));
-        let when = if is_assigned { "is false after" } else { "cannot hold in" };
-        let message = format!("The stated fact '{text}' ({place}) {when} '{name}'");
+        let (text, origin, name) = (&fact.text, &fact.place, tree.unit_path(unit.code.flow.unit));
+        let verb_phrase = if is_assigned { "is false after" } else { "cannot hold in" };
+        let message = format!("The stated fact '{text}' ({origin}) {verb_phrase} '{name}'");
         let mut finding =
             Finding::new(&rules::CONTRADICTED_FACT, Location::from_span(&tree.source.texts, first), message);
         finding.concerns(text);

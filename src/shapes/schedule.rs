@@ -57,7 +57,7 @@ impl<'v> Schedule<'v> {
     pub(super) fn new(
         view: &'v FileView<'v>,
         program: &'v ProgramModel,
-        others: &'v SummaryLookup<'v, ShapesOfFile>,
+        summaries: &'v SummaryLookup<'v, ShapesOfFile>,
     ) -> Self {
         let traced = Traced::new(|| FileCalls::new(view, &program.calls));
         let calls = traced.get();
@@ -69,7 +69,7 @@ impl<'v> Schedule<'v> {
             index_of.extend(units.iter().map(|&unit| (unit, components.len())));
             components.push(ScheduledComponent { units, is_recursive, is_outermost: !is_recursive, callees });
         }
-        Schedule { view, program, others, calls: traced, components }
+        Schedule { view, program, others: summaries, calls: traced, components }
     }
 
     /// Returns the calls of the file.
@@ -82,7 +82,10 @@ impl<'v> Schedule<'v> {
     pub(super) fn new_components(&self) -> Vec<bool> {
         let mut is_new = Vec::with_capacity(self.components.len());
         for ScheduledComponent { units, callees, .. } in &self.components {
-            is_new.push(callees.iter().any(|&it| is_new[it]) || !units.iter().all(|&it| self.view.repeats_primary(it)));
+            is_new.push(
+                callees.iter().any(|&callee| is_new[callee])
+                    || !units.iter().all(|&unit| self.view.repeats_primary(unit)),
+            );
         }
         is_new
     }
@@ -90,7 +93,9 @@ impl<'v> Schedule<'v> {
     /// Returns for each component whether it contains or directly calls one of the `units`.
     pub(super) fn components_around(&self, units: &BTreeSet<UnitId>) -> Vec<bool> {
         let contains = |index: &usize| self.components[*index].units.iter().any(|unit| units.contains(unit));
-        (0..self.components.len()).map(|it| contains(&it) || self.components[it].callees.iter().any(contains)).collect()
+        (0..self.components.len())
+            .map(|index| contains(&index) || self.components[index].callees.iter().any(contains))
+            .collect()
     }
 
     /// Returns the results of the wanted components and of their direct and indirect callees.
@@ -105,18 +110,18 @@ impl<'v> Schedule<'v> {
                 component.callees.iter().for_each(|&callee| is_wanted[callee] = true);
             }
         }
-        let wanted: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
+        let wanted_indices: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
         let results: Vec<OnceLock<Arc<ComponentShapes>>> = self.components.iter().map(|_| OnceLock::new()).collect();
-        match cache.filter(|_| self.statement_count(&wanted) >= MIN_STATEMENTS_TO_STORE) {
-            None => self.analyse(&wanted, request, &results),
+        match cache.filter(|_| self.statement_count(&wanted_indices) >= MIN_STATEMENTS_TO_STORE) {
+            None => self.analyse(&wanted_indices, request, &results),
             Some(cache) => cache.update(self.view, &|stored: Option<StoredComponents>| {
-                let (keys, stored) = (self.keys(&wanted), stored.unwrap_or_default().0);
+                let (keys, stored) = (self.keys(&wanted_indices), stored.unwrap_or_default().0);
                 for (&index, key) in &keys {
                     if let Some(result) = key.and_then(|key| stored.get(&key)) {
                         results[index].get_or_init(|| Arc::clone(result));
                     }
                 }
-                self.analyse(&wanted, request, &results);
+                self.analyse(&wanted_indices, request, &results);
                 let keyed = |(&index, &key): (&usize, &Option<u128>)| key.zip(results[index].get().cloned());
                 StoredComponents(keys.iter().filter_map(keyed).collect())
             }),
@@ -124,44 +129,51 @@ impl<'v> Schedule<'v> {
         results.into_iter().filter_map(OnceLock::into_inner).collect()
     }
 
-    /// Fills in the missing results of the `wanted` components.
-    fn analyse(&self, wanted: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
-        let missing: Vec<usize> = wanted.iter().copied().filter(|&index| results[index].get().is_none()).collect();
+    /// Fills in the missing results of the `wanted_indices` components.
+    fn analyse(&self, wanted_indices: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
+        let missing: Vec<usize> =
+            wanted_indices.iter().copied().filter(|&index| results[index].get().is_none()).collect();
         tracing::debug!(path = ?self.view.path(), analysed = missing.len(), of = self.components.len(), "components");
-        let Schedule { view, program, others, ref components, .. } = *self;
+        let Schedule { view, program, others: summaries, ref components, .. } = *self;
         let next = AtomicUsize::new(0);
         let work = |calls: &FileCalls<'_>| {
-            let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, others, request));
+            let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, summaries, request));
             while let Some(&index) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
                 result(index, &analysis, components, results);
             }
         };
         // The calls of a file have caches that threads cannot share.
-        let elsewhere = || work(&FileCalls::new(view, &program.calls));
-        share_among_threads(self.statement_count(&missing), || work(self.calls()), &elsewhere);
+        let work_on_other_thread = || work(&FileCalls::new(view, &program.calls));
+        share_among_threads(self.statement_count(&missing), || work(self.calls()), &work_on_other_thread);
     }
 
     /// Returns a hash of the inputs of each wanted component, apart from the facts about the program, on which the
     /// stored results depend as a whole. The hash is `None` if it cannot be computed.
-    fn keys(&self, wanted: &[usize]) -> BTreeMap<usize, Option<u128>> {
+    fn keys(&self, wanted_indices: &[usize]) -> BTreeMap<usize, Option<u128>> {
         let (tree, texts) = (self.view.tree(), self.view.procedure_texts());
         let declarations = tree.statements.iter().zip(&tree.source.statements);
         let declarations = declarations.filter(|(statement, _)| matches!(statement.kind, declarative!()));
         let declarations: Vec<&[u8]> = declarations.map(|(_, logical)| tree.source.text(logical)).collect();
-        let of_file = digest(&(declarations, self.view.names().meanings(tree)));
+        let file_digest = digest(&(declarations, self.view.names().meanings(tree)));
         let mut keys: BTreeMap<usize, Option<u128>> = BTreeMap::new();
-        for &index in wanted {
+        for &index in wanted_indices {
             let ScheduledComponent { units, is_outermost, callees, .. } = &self.components[index];
-            let own = Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.of_unit(unit))));
+            let unit_texts =
+                Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.of_unit(unit))));
             let statements = units.iter().flat_map(|&unit| self.calls().procedures.statements(unit));
             let locations =
-                statements.flat_map(|&id| self.calls().sites(id)).flat_map(|it| self.calls().summarised(it));
+                statements.flat_map(|&id| self.calls().sites(id)).flat_map(|site| self.calls().summarised(site));
             let summaries = locations.filter_map(|location| match location {
                 ProcedureLocation::Here(_) => None,
                 ProcedureLocation::OtherFile { file, module, name } => Some(self.others.digest_of(file, module, name)),
             });
-            let used: Option<Vec<u128>> = callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
-            keys.insert(index, used.map(|used| digest(&(of_file, own, is_outermost, used))));
+            let dependency_digests: Option<Vec<u128>> =
+                callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
+            keys.insert(
+                index,
+                dependency_digests
+                    .map(|dependency_digests| digest(&(file_digest, unit_texts, is_outermost, dependency_digests))),
+            );
         }
         keys
     }

@@ -32,15 +32,16 @@ pub(super) fn obligations(point: &mut Point<'_, '_>) -> StatementObligations {
 /// Returns the headers of the FORALL constructs around a statement, outermost first.
 fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     let tree = point.unit.code.tree;
-    let constructs = std::iter::successors(tree.construct_of[point.statement], |&of| tree.constructs[of].parent);
+    let constructs =
+        std::iter::successors(tree.construct_of[point.statement], |&construct| tree.constructs[construct].parent);
     let mut headers: Vec<&ConcurrentHeader> = constructs
         .filter_map(|construct| {
             let header = *tree.constructs[construct].headers.first()?;
             if header == point.statement {
                 return None;
             }
-            if let StatementKind::ForallConstruct(of) = &tree.statements[header].kind {
-                Some(of.as_ref())
+            if let StatementKind::ForallConstruct(forall_header) = &tree.statements[header].kind {
+                Some(forall_header.as_ref())
             } else {
                 None
             }
@@ -56,17 +57,17 @@ impl ObligationCollector {
         self.forall(point, header, |collector, point| collector.within_foralls(point, rest, kind));
     }
 
-    /// Calls `look` to collect the obligations of the code that a FORALL header controls, assuming that each index
+    /// Calls `visit` to collect the obligations of the code that a FORALL header controls, assuming that each index
     /// variable is within its range.
     fn forall(
         &mut self,
         point: &mut Point<'_, '_>,
         header: &ConcurrentHeader,
-        look: impl FnOnce(&mut Self, &mut Point<'_, '_>),
+        visit: impl FnOnce(&mut Self, &mut Point<'_, '_>),
     ) {
         self.inside(point, |collector, point, region| {
             let range = concurrent(point, region, header);
-            collector.under(range, |collector| look(collector, point));
+            collector.under(range, |collector| visit(collector, point));
         });
     }
 
@@ -88,7 +89,9 @@ impl ObligationCollector {
             Kind::ComputedGoTo(_, selector) => self.visit(point, selector),
             Kind::ArithmeticIf(value, _) => self.visit(point, value),
             Kind::Stop { code, .. } => code.iter().for_each(|code| self.visit(point, code)),
-            Kind::Associate(associations) => associations.iter().for_each(|it| self.visit(point, &it.selector)),
+            Kind::Associate(associations) => {
+                associations.iter().for_each(|association| self.visit(point, &association.selector))
+            }
             Kind::Do { control, .. } => self.loop_control(point, control),
             Kind::Case { ranges, .. } => {
                 for range in ranges {
@@ -142,18 +145,22 @@ impl ObligationCollector {
     }
 
     fn transfer(&mut self, point: &mut Point<'_, '_>, transfer: &InputOutput) {
-        transfer.control.iter().filter_map(|one| one.value.as_ref()).for_each(|value| self.visit(point, value));
-        let mut given = Vec::new();
+        transfer
+            .control
+            .iter()
+            .filter_map(|specifier| specifier.value.as_ref())
+            .for_each(|value| self.visit(point, value));
+        let mut defined_names = Vec::new();
         for item in &transfer.items {
             if transfer.operation.is_input() {
-                given_by(item, &mut given);
+                given_by(item, &mut defined_names);
             }
             // Earlier items have already been read at this point (12.6.4.1).
-            if !asks_for_one_of(item, &given) {
+            if !asks_for_one_of(item, &defined_names) {
                 self.visit(point, item);
             }
             if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                given.push(implied.variable.name);
+                defined_names.push(implied.variable.name);
             }
         }
     }
@@ -262,37 +269,40 @@ impl ObligationCollector {
         }
         let lower = lower.map_or(constant(1), |lower| point.integer(lower));
         let upper = point.integer(upper);
-        let Some(meant) = difference(&upper, &lower).and_then(|distance| Condition::at_most(&constant(-1), &distance))
+        let Some(non_negative_condition) =
+            difference(&upper, &lower).and_then(|distance| Condition::at_most(&constant(-1), &distance))
         else {
             return;
         };
         let name = object.parts.last().map_or("", |part| point.unit.code.tree.names.text(part.name.name));
-        let places = &point.unit.store.places;
-        let bounds = format!("{}:{}", places.text(&lower), places.text(&upper));
+        let variables = &point.unit.store.places;
+        let bounds = format!("{}:{}", variables.text(&lower), variables.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
-        self.anomaly(&rules::EXTENT_NEGATIVE, item.span, meant, message, vec![name.to_owned()]);
+        self.anomaly(&rules::EXTENT_NEGATIVE, item.span, non_negative_condition, message, vec![name.to_owned()]);
     }
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
         let shape = self.shape(point, value);
         let Some(list) = target.parts.last().and_then(|part| part.lists.first()) else { return };
-        let mut needed = constant(1);
+        let mut required = constant(1);
         for item in &list.items {
             let ArgumentValue::Section(section) = &item.value else { return };
             let Some(upper) = &section.upper else { return };
             let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
             let upper = point.integer(upper);
             let extent = crate::forward::extent_between(&lower, &upper);
-            let Some(count) = extent.and_then(|extent| product(&needed, &extent)) else { return };
-            needed = count;
+            let Some(count) = extent.and_then(|extent| product(&required, &extent)) else { return };
+            required = count;
         }
         let Some(extents) = shape else { return };
-        let Some(there) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else { return };
-        let condition = Condition::at_most(&needed, &there);
+        let Some(available) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
+            return;
+        };
+        let condition = Condition::at_most(&required, &available);
         let text = point.text(value.span);
         let subject = Subject::Sizes {
-            there: Amount::of_elements(format!("'{text}' has"), there).with_owner(text),
-            needed: Amount::new("the pointer's bounds need", needed),
+            there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
+            needed: Amount::new("the pointer's bounds need", required),
         };
         self.require(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
     }
@@ -310,7 +320,8 @@ fn as_expression(reference: &Reference) -> Expression {
 /// that opening statement itself.
 fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<StatementId> {
     let tree = point.unit.code.tree;
-    let constructs = std::iter::successors(tree.construct_of[statement], |&of| tree.constructs[of].parent);
+    let constructs =
+        std::iter::successors(tree.construct_of[statement], |&construct| tree.constructs[construct].parent);
     constructs
         .filter(|&construct| tree.constructs[construct].kind == ConstructKind::Where)
         .filter_map(|construct| tree.constructs[construct].headers.first().copied())
@@ -319,8 +330,8 @@ fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<Stateme
 
 /// Returns whether an assignment reallocates its left side to the shape of its right side.
 fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
-    let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
-    if !is_whole {
+    let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
+    if !is_whole_array {
         return false;
     }
     match target.parts.as_slice() {
@@ -340,10 +351,12 @@ fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
 }
 
 /// Collects the names of the whole variables that an item of a READ statement defines.
-fn given_by(item: &Expression, given: &mut Vec<Name>) {
+fn given_by(item: &Expression, defined_names: &mut Vec<Name>) {
     match &item.kind {
-        ExpressionKind::Reference(reference) if may_be_scalar(reference) => given.push(reference.parts[0].name.name),
-        ExpressionKind::ImpliedDo(implied) => implied.items.iter().for_each(|inner| given_by(inner, given)),
+        ExpressionKind::Reference(reference) if may_be_scalar(reference) => {
+            defined_names.push(reference.parts[0].name.name)
+        }
+        ExpressionKind::ImpliedDo(implied) => implied.items.iter().for_each(|inner| given_by(inner, defined_names)),
         ExpressionKind::Literal(_)
         | ExpressionKind::Complex(_)
         | ExpressionKind::Reference(_)
@@ -362,10 +375,10 @@ fn given_by(item: &Expression, given: &mut Vec<Name>) {
 
 /// Returns whether an input item uses one of these names in a subscript or in the bounds of an implied DO.
 fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
-    let mut asks = false;
+    let mut uses_name = false;
     let mut visit = |inner: &Expression| {
         if let ExpressionKind::Reference(reference) = &inner.kind {
-            asks |= reference.parts.first().is_some_and(|part| names.contains(&part.name.name));
+            uses_name |= reference.parts.first().is_some_and(|part| names.contains(&part.name.name));
         }
     };
     match &item.kind {
@@ -373,8 +386,8 @@ fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
         ExpressionKind::ImpliedDo(implied) => {
             let bounds = [Some(&implied.lower), Some(&implied.upper), implied.step.as_ref()];
             bounds.into_iter().flatten().for_each(|bound| walk_subexpressions(bound, &mut visit));
-            let others: Vec<Name> = names.iter().copied().filter(|name| *name != implied.variable.name).collect();
-            return asks || implied.items.iter().any(|inner| asks_for_one_of(inner, &others));
+            let outer_names: Vec<Name> = names.iter().copied().filter(|name| *name != implied.variable.name).collect();
+            return uses_name || implied.items.iter().any(|inner| asks_for_one_of(inner, &outer_names));
         }
         ExpressionKind::Literal(_)
         | ExpressionKind::Complex(_)
@@ -389,5 +402,5 @@ fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
         | ExpressionKind::Star
         | ExpressionKind::Repeat(..) => {}
     }
-    asks
+    uses_name
 }

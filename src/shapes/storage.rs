@@ -54,11 +54,12 @@ impl ObligationCollector {
             }
             let is_string = dummy_string(point, reference).is_some();
             let Some(ends) = passed_footprint(point, call, position, is_string) else { continue };
-            let Some(own) = access.ends.pop() else { continue };
-            let first = if subscripts.is_some() { own.position } else { constant(1) };
+            let Some(argument_access) = access.ends.pop() else { continue };
+            let first = if subscripts.is_some() { argument_access.position } else { constant(1) };
             let shifted = ends.iter().filter_map(|end| {
                 let position = sum(&first, &largest_reached(point, &end.position)?)?.checked_add_constant(-1)?;
-                let guard = Condition::all([own.guard.clone(), point.unit.store.tests_of_entry(&end.guard)]);
+                let guard =
+                    Condition::all([argument_access.guard.clone(), point.unit.store.tests_of_entry(&end.guard)]);
                 Some(LastAccess { position, guard })
             });
             access.ends = shifted.collect();
@@ -88,11 +89,11 @@ fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Ter
     // An assumed-size array has no last element, and can only be passed on.
     let Some(list) = reference.parts[0].lists.first() else { return element_count(&dimensions).or(Some(constant(1))) };
     let mut position = constant(1);
-    for (at, (item, dimension)) in list.items.iter().zip(dimensions.iter()).enumerate() {
+    for (index, (item, dimension)) in list.items.iter().zip(dimensions.iter()).enumerate() {
         let last = last_subscript(point, item, dimension);
         if let Some(largest) = last.and_then(|last| largest_reached(point, &last)) {
             let offset = difference(&largest, &dimension.lower)?;
-            position = sum(&position, &product(&offset, &element_count(&dimensions[..at])?)?)?;
+            position = sum(&position, &product(&offset, &element_count(&dimensions[..index])?)?)?;
         }
     }
     Some(position)
@@ -146,15 +147,16 @@ fn walk_fits(
     dimensions: &[DimensionBounds],
     following: &[Argument],
 ) -> Option<bool> {
-    let [own, next, ..] = dimensions else { return None };
+    let [current, next, ..] = dimensions else { return None };
     let last = point.unit.store.largest_in_loops(&point.chain, value).filter(|last| last != value)?;
-    let (length, column) = (difference(&last, &own.lower)?.checked_add_constant(1)?, own.distance()?);
+    let (length, column) = (difference(&last, &current.lower)?.checked_add_constant(1)?, current.distance()?);
     let columns = column_count(&length, &column);
     // A linear length cannot equal or nearly fill a product of two variable extents.
-    let is_product = column.as_constant().is_none() && next.distance().is_some_and(|it| it.as_constant().is_none());
+    let is_product =
+        column.as_constant().is_none() && next.distance().is_some_and(|distance| distance.as_constant().is_none());
     let ranks = if is_product && is_linear(&length) { 0..0 } else { 2..dimensions.len() + 1 };
     let counts: Vec<Term> = ranks.map_while(|rank| element_count(&dimensions[..rank])).collect();
-    let whole_rank = counts.iter().position(|count| *count == length).map(|at| at + 2);
+    let whole_rank = counts.iter().position(|count| *count == length).map(|index| index + 2);
     let is_partial = counts.first().is_some_and(|plane| nearly_fills(&length, plane));
     let has_whole_columns = is_variable_multiple(&length, &column);
     if columns.is_none() && whole_rank.is_none() && !is_partial && !has_whole_columns {
@@ -162,20 +164,27 @@ fn walk_fits(
     }
     let subscripts =
         following.iter().map(|item| Some(point.integer(item.expression()?))).collect::<Option<Vec<_>>>()?;
-    let is_at_start = |rank: usize| dimensions[1..rank].iter().zip(&subscripts).all(|(at, value)| at.lower == *value);
+    let is_at_start =
+        |rank: usize| dimensions[1..rank].iter().zip(&subscripts).all(|(bounds, value)| bounds.lower == *value);
     if whole_rank.or(is_partial.then_some(2)).is_some_and(is_at_start) {
         return Some(true);
     }
     // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
     let start = subscripts.first()?;
-    let is_counter = |place: SymbolicVariable| {
-        point.chain.iter().flat_map(|&region| &point.unit.store.regions[region].counters).any(|it| it.place == place)
+    let is_counter = |variable: SymbolicVariable| {
+        point
+            .chain
+            .iter()
+            .flat_map(|&region| &point.unit.store.regions[region].counters)
+            .any(|counter| counter.place == variable)
     };
     let Some(columns) = columns else {
-        return Some(has_whole_columns && whole_rank.is_none() && !any_place(start, &mut |place| is_counter(place)));
+        return Some(
+            has_whole_columns && whole_rank.is_none() && !any_place(start, &mut |variable| is_counter(variable)),
+        );
     };
     let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0;
-    if any_place(start, &mut |place| is_counter(place)) {
+    if any_place(start, &mut |variable| is_counter(variable)) {
         return Some(start.terms().all(is_strided));
     }
     let last_column = start.clone().checked_add_constant(columns - 1)?;
@@ -188,14 +197,15 @@ fn is_linear(term: &Term) -> bool {
 
 /// Returns whether `length` is the size of a plane minus a few columns or elements, as `nx*(ny-1) + 1` is for `nx*ny`.
 fn nearly_fills(length: &Term, plane: &Term) -> bool {
-    let is_positive =
-        |room: &Term| room.as_constant().map_or_else(|| room.terms().all(|(_, factor)| factor > 0), |room| room > 0);
-    !is_linear(plane) && difference(plane, length).is_some_and(|room| is_linear(&room) && is_positive(&room))
+    let is_positive = |margin: &Term| {
+        margin.as_constant().map_or_else(|| margin.terms().all(|(_, factor)| factor > 0), |margin| margin > 0)
+    };
+    !is_linear(plane) && difference(plane, length).is_some_and(|margin| is_linear(&margin) && is_positive(&margin))
 }
 
 /// Returns whether `length` is the product of the variable `column` and a factor that is not constant.
 fn is_variable_multiple(length: &Term, column: &Term) -> bool {
-    let without_column = substitute(length, &|place| (place_term(place) == *column).then(|| constant(0)));
+    let without_column = substitute(length, &|variable| (place_term(variable) == *column).then(|| constant(0)));
     without_column == Some(constant(0)) && length.atoms().any(|atom| matches!(atom, Atom::Applied(_)))
 }
 

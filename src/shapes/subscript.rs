@@ -11,18 +11,18 @@ use super::storage::is_walk;
 use crate::forward::{BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of};
 
 impl ObligationCollector {
-    /// Adds the bounds obligations for the subscripts of part number `at` of a reference, such as `b(j)` in
+    /// Adds the bounds obligations for the subscripts of part number `part_index` of a reference, such as `b(j)` in
     /// `a(i)%b(j)`. Returns the extents that those subscripts select.
     pub(super) fn array_part(
         &mut self,
         point: &mut Point<'_, '_>,
         reference: &Reference,
-        at: usize,
+        part_index: usize,
         span: Span,
     ) -> Extents {
-        let part = &reference.parts[at];
-        let shortened = (at + 1 < reference.parts.len())
-            .then(|| Reference { parts: reference.parts[..=at].iter().cloned().collect() });
+        let part = &reference.parts[part_index];
+        let shortened = (part_index + 1 < reference.parts.len())
+            .then(|| Reference { parts: reference.parts[..=part_index].iter().cloned().collect() });
         let prefix = shortened.as_ref().unwrap_or(reference);
         let dimensions = point.dimensions(prefix);
         self.record_access(point, prefix, span);
@@ -46,12 +46,12 @@ impl ObligationCollector {
         let rank = list.items.len();
         let mut extents = Some(Vec::new());
         for (number, item) in list.items.iter().enumerate() {
-            let of = dimensions.as_ref().map(|dimensions| &dimensions[number]);
+            let bounds = dimensions.as_ref().map(|dimensions| &dimensions[number]);
             let rest = dimensions.as_ref().map(|dimensions| (&dimensions[number..], &list.items[number + 1..]));
-            let about = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank), rest };
+            let site = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank), rest };
             let extent = match &item.value {
-                ArgumentValue::Expression(index) => self.subscript(point, index, of, &about),
-                ArgumentValue::Section(section) => self.section(point, section, of, &about).map(Some),
+                ArgumentValue::Expression(index) => self.subscript(point, index, bounds, &site),
+                ArgumentValue::Section(section) => self.section(point, section, bounds, &site).map(Some),
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => None,
             };
             match (extent, &mut extents) {
@@ -66,7 +66,7 @@ impl ObligationCollector {
     /// Records the name and extents of an array, so that a finding about equal extents can refer to the array.
     fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let name = array_name(point, array);
-        if self.found.arrays.iter().all(|known| known.name != name) {
+        if self.found.arrays.iter().all(|named_array| named_array.name != name) {
             let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             let shapes = point.unit.code.resolved.shapes(point.unit.code.tree, point.statement, array);
             let shape = shapes.last().copied().flatten();
@@ -89,7 +89,7 @@ impl ObligationCollector {
         point: &mut Point<'_, '_>,
         index: &Expression,
         dimension: Option<&DimensionBounds>,
-        about: &About<'_>,
+        site: &About<'_>,
     ) -> Option<Option<Term>> {
         let shape = self.shape(point, index);
         match shape.as_deref() {
@@ -97,7 +97,7 @@ impl ObligationCollector {
                 if let ExpressionKind::ArrayConstructor { values, .. } = &index.kind {
                     for value in values {
                         if point.context().is_scalar(value) {
-                            self.within_bounds(point, value, dimension, about);
+                            self.within_bounds(point, value, dimension, site);
                         }
                     }
                 }
@@ -109,7 +109,7 @@ impl ObligationCollector {
             None if point.context().is_scalar(index) => {}
             None => return None,
         }
-        self.within_bounds(point, index, dimension, about);
+        self.within_bounds(point, index, dimension, site);
         Some(None)
     }
 
@@ -119,22 +119,22 @@ impl ObligationCollector {
         point: &mut Point<'_, '_>,
         index: &Expression,
         dimension: Option<&DimensionBounds>,
-        about: &About<'_>,
+        site: &About<'_>,
     ) {
         if let Some(dimension @ DimensionBounds { lower, upper, .. }) = dimension
             && point.is_integer(index)
         {
             let value = point.integer(index);
-            let within = point.unit.store.within(&value, lower, upper.as_ref());
-            if within == Some(Condition::True) {
+            let in_bounds = point.unit.store.within(&value, lower, upper.as_ref());
+            if in_bounds == Some(Condition::True) {
                 return;
             }
-            let walks = about.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
-            let subject = about.subject(point, value, dimension, Condition::True);
+            let walks = site.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
+            let subject = site.subject(point, value, dimension, Condition::True);
             self.require_tolerantly(
                 &rules::OUT_OF_BOUNDS,
-                about.item,
-                within,
+                site.item,
+                in_bounds,
                 subject,
                 walks.then_some(Tolerance::Walk),
             );
@@ -147,7 +147,7 @@ impl ObligationCollector {
         point: &mut Point<'_, '_>,
         section: &Section,
         dimension: Option<&DimensionBounds>,
-        about: &About<'_>,
+        site: &About<'_>,
     ) -> Option<Term> {
         for bound in [&section.lower, &section.upper, &section.stride].into_iter().flatten() {
             self.shape(point, bound);
@@ -157,8 +157,8 @@ impl ObligationCollector {
         if !is_integer(&section.lower) || !is_integer(&section.upper) {
             return None;
         }
-        let given = [&section.lower, &section.upper];
-        let [lower, upper] = given.map(|bound| bound.as_ref().map(|bound| point.integer(bound)));
+        let written_bounds = [&section.lower, &section.upper];
+        let [lower, upper] = written_bounds.map(|bound| bound.as_ref().map(|bound| point.integer(bound)));
         if lower.is_none() && upper.is_none() && stride == Some(1) {
             return dimension?.extent.clone();
         }
@@ -168,17 +168,17 @@ impl ObligationCollector {
         let last = upper.or_else(|| dimension?.upper.clone())?;
         let extent = section_extent(&first, &last, stride)?;
         self.found.operands.push(extent.clone());
-        if let Some(dimension @ DimensionBounds { lower: least, upper: most, .. }) = dimension {
+        if let Some(dimension @ DimensionBounds { lower: lower_bound, upper: upper_bound, .. }) = dimension {
             let is_not_empty =
                 if stride > 0 { Condition::at_most(&first, &last)? } else { Condition::at_most(&last, &first)? };
-            let reached = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
-            for (value, is_given) in [(Some(first.clone()), lower.is_some()), (reached, true)] {
-                let Some(value) = value.filter(|_| is_given) else { continue };
-                let within = point.unit.store.within(&value, least, most.as_ref());
-                let subject = about.subject(point, value, dimension, is_not_empty.clone());
+            let last_element = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
+            for (value, needs_check) in [(Some(first.clone()), lower.is_some()), (last_element, true)] {
+                let Some(value) = value.filter(|_| needs_check) else { continue };
+                let in_bounds = point.unit.store.within(&value, lower_bound, upper_bound.as_ref());
+                let subject = site.subject(point, value, dimension, is_not_empty.clone());
                 let guard = is_not_empty.clone();
                 self.under(guard, |collector| {
-                    collector.require(&rules::SECTION_OUT_OF_BOUNDS, about.item, within, subject);
+                    collector.require(&rules::SECTION_OUT_OF_BOUNDS, site.item, in_bounds, subject);
                 });
             }
         }
@@ -190,12 +190,12 @@ impl ObligationCollector {
 /// A program that is configured like this does not use the array.
 fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
     let is_declared = point.symbol(array).is_some_and(|symbol| {
-        let of = point.unit.code.resolved.symbol(symbol);
-        !of.is_allocatable && !of.is_pointer && array.parts.len() == 1
+        let variable = point.unit.code.resolved.symbol(symbol);
+        !variable.is_allocatable && !variable.is_pointer && array.parts.len() == 1
     });
-    let is_without = |of: &DimensionBounds| {
-        let extent = of.extent.as_ref().and_then(Term::as_constant);
-        extent == Some(0) || extent == Some(1) && of.lower.as_constant() == Some(0)
+    let is_without = |bounds: &DimensionBounds| {
+        let extent = bounds.extent.as_ref().and_then(Term::as_constant);
+        extent == Some(0) || extent == Some(1) && bounds.lower.as_constant() == Some(0)
     };
     is_declared && dimensions.iter().any(is_without)
 }

@@ -52,15 +52,19 @@ impl UnitAnalysis<'_> {
         let expected = cycle.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
         let expect = |changes: &SharedChanges| {
-            let all = expected.iter().map(|(unit, procedure)| {
+            let summaries = expected.iter().map(|(unit, procedure)| {
                 (*unit, Arc::new(ProcedureSummary { shared_changes: changes.clone(), ..procedure.clone() }))
             });
-            self.known.borrow_mut().extend(all);
+            self.known.borrow_mut().extend(summaries);
         };
         expect(&SharedChanges::default());
         let mut changes = SharedChanges::default();
         for &unit in cycle {
-            changes.add_all(&self.with_unit(unit, |of| shared_changes(of)).unwrap_or_else(|_| SharedChanges::any()));
+            changes.add_all(
+                &self
+                    .with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit))
+                    .unwrap_or_else(|_| SharedChanges::any()),
+            );
         }
         expect(&changes);
     }
@@ -117,18 +121,18 @@ impl UnitAnalysis<'_> {
                 });
                 continue;
             };
-            let of = symbol.map(|symbol| resolved.symbol(symbol));
+            let variable = symbol.map(|symbol| resolved.symbol(symbol));
             let key = symbol.map(|symbol| ArrayKey { symbol, components: Vec::new() });
-            let has_shape = of.is_some_and(|of| of.shape.is_some());
+            let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
             let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared.has_explicit_shape(symbol));
             let dimensions = key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec());
             let is_changed = symbol.is_none_or(|symbol| is_changed(unit, symbol));
-            let type_ = of.and_then(|of| of.type_);
+            let type_ = variable.and_then(|variable| variable.type_);
             let is_structure = type_.is_some_and(|type_| type_.derived().is_some());
             dummies.push(DummySummary {
                 name: names.text(name.name).to_owned(),
                 is_changed,
-                is_deferred: of.is_none_or(|of| of.is_allocatable || of.is_pointer),
+                is_deferred: variable.is_none_or(|variable| variable.is_allocatable || variable.is_pointer),
                 type_: type_.filter(|_| !is_structure),
                 is_explicit,
                 dimensions,
@@ -143,14 +147,14 @@ impl UnitAnalysis<'_> {
 fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
     let name = subprogram.suffix.result.unwrap_or(subprogram.name);
     let symbol = unit.code.resolved.symbol_at(last, name.name)?;
-    let of = unit.code.resolved.symbol(symbol);
-    if !of.is_result {
+    let result = unit.code.resolved.symbol(symbol);
+    if !result.is_result {
         return None;
     }
-    if of.shape.is_none() {
+    if result.shape.is_none() {
         return Some(Vec::new());
     }
-    if of.is_allocatable || of.is_pointer {
+    if result.is_allocatable || result.is_pointer {
         return None;
     }
     let key = ArrayKey { symbol, components: Vec::new() };
@@ -159,9 +163,9 @@ fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &S
 
 /// Returns whether the declaration of a dummy argument allows the procedure to change it.
 fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
-    let of = unit.code.resolved.symbol(symbol);
+    let dummy = unit.code.resolved.symbol(symbol);
     // A VALUE dummy argument is a copy of the actual argument (C859, 15.5.2.4).
-    !of.is_value && (of.intent != Some(Intent::In) || of.is_pointer)
+    !dummy.is_value && (dummy.intent != Some(Intent::In) || dummy.is_pointer)
 }
 
 /// Returns whether a procedure may change a dummy argument.
@@ -172,28 +176,28 @@ fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
 
 /// Returns the non-local variables that a procedure may change other than through its arguments.
 fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
-    let mut found = SharedChanges::default();
+    let mut changes = SharedChanges::default();
     for &(symbol, _) in &unit.code.flow.effects.changes {
-        let of = unit.code.resolved.symbol(symbol);
+        let variable = unit.code.resolved.symbol(symbol);
         if unit.code.dummies.contains(&Some(symbol)) {
             continue;
         }
-        if of.use_associated || of.is_doubtful || of.in_common || of.equivalenced {
-            found.add(unit.code.root(symbol), of.in_common || of.equivalenced);
+        if variable.use_associated || variable.is_doubtful || variable.in_common || variable.equivalenced {
+            changes.add(unit.code.root(symbol), variable.in_common || variable.equivalenced);
         } else {
-            found.of_host |= unit.code.is_shared(symbol);
+            changes.of_host |= unit.code.is_shared(symbol);
         }
     }
     for &position in &unit.code.flow.effects.calls {
-        found.add_all(&unit.code.calls(unit.code.flow.statements[position]).shared_changes);
+        changes.add_all(&unit.code.calls(unit.code.flow.statements[position]).shared_changes);
     }
     if unit.code.flow.effects.has_implicit_call() {
-        found.add_all(&SharedChanges::any());
+        changes.add_all(&SharedChanges::any());
     }
     // Callers do not see the changes that its internal procedures make to its local variables.
     let host = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
-    found.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
-    found
+    changes.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
+    changes
 }
 
 /// Returns whether a procedure may end the program.

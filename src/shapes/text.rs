@@ -18,14 +18,16 @@ use crate::forward::{
 const MAX_REQUIREMENTS: usize = 6;
 
 /// Returns the finding for a checked statement, or `None` if the statement's verdict does not need to be reported.
-/// `all` holds the checked statements of the unit.
+/// `statements` holds the checked statements of the unit.
 pub(super) fn finding(
     unit: &mut SymbolicUnit<'_>,
     checked: &CheckedStatement,
-    all: &[CheckedStatement],
+    statements: &[CheckedStatement],
     is_outermost: bool,
 ) -> Option<Finding> {
-    let obligation = |&(id, number): &(_, usize)| all.iter().find(|it| it.statement == id)?.obligations.get(number);
+    let obligation = |&(id, number): &(_, usize)| {
+        statements.iter().find(|candidate| candidate.statement == id)?.obligations.get(number)
+    };
     let earlier: Vec<&Obligation> = checked.earlier.iter().filter_map(obligation).collect();
     match &checked.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
@@ -57,9 +59,9 @@ pub(super) fn anomalies(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement,
     let mut findings: Vec<Finding> = Vec::new();
     for anomaly in &checked.anomalies {
         let is_shifted = anomaly.rule == &rules::DUMMY_BOUNDS_DIFFER;
-        let is_of_bounds = is_shifted || anomaly.rule == &rules::RELIES_ON_SHORT_CIRCUIT;
+        let concerns_bounds = is_shifted || anomaly.rule == &rules::RELIES_ON_SHORT_CIRCUIT;
         let is_repeated = findings.iter().any(|finding| finding.rule == anomaly.rule);
-        if is_of_bounds && (has_error || is_repeated) || is_shifted && has_rule(&rules::PERMUTED_EXTENTS) {
+        if concerns_bounds && (has_error || is_repeated) || is_shifted && has_rule(&rules::PERMUTED_EXTENTS) {
             continue;
         }
         let mut finding = Finding::new(anomaly.rule, location(unit, checked), anomaly.message.clone());
@@ -118,10 +120,15 @@ fn failing(
 
 /// Returns a name that stands for two values in a message, such as those before and after a READ statement.
 fn ambiguous_name(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> Option<String> {
-    let mut places = Vec::new();
-    obligation.subject.terms().into_iter().for_each(|term| places_of(&in_iteration(unit, term, instance), &mut places));
-    let name = |place: &SymbolicVariable| &unit.store.places.info(*place).text;
-    let ambiguous = places.iter().find(|&one| places.iter().any(|other| other != one && name(other) == name(one)))?;
+    let mut variables = Vec::new();
+    obligation
+        .subject
+        .terms()
+        .into_iter()
+        .for_each(|term| places_of(&in_iteration(unit, term, instance), &mut variables));
+    let name = |variable: &SymbolicVariable| &unit.store.places.info(*variable).text;
+    let ambiguous =
+        variables.iter().find(|&left| variables.iter().any(|right| right != left && name(right) == name(left)))?;
     Some(name(ambiguous).to_string())
 }
 
@@ -133,14 +140,14 @@ fn known_values(
     instance: Option<&Instance>,
     finding: &mut Finding,
 ) {
-    let reached = match instance {
+    let path_condition = match instance {
         Some(instance) => instance.reached.clone(),
         None => Condition::all([checked.reached.clone(), obligation.guard.clone()]),
     };
     for term in obligation.subject.terms() {
         let term = in_iteration(unit, term, instance);
         if term.as_constant().is_none()
-            && let Some(value) = unit.checker().only_value(&reached, &term)
+            && let Some(value) = unit.checker().only_value(&path_condition, &term)
         {
             finding.remark(format!("{} is {value} here", unit.store.places.text(&term)));
         }
@@ -150,74 +157,80 @@ fn known_values(
 /// Returns the message for a failing obligation. If `instance` identifies the failing loop iteration, the message
 /// describes that iteration.
 fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> String {
-    let places = &unit.store.places;
-    let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
+    let variables = &unit.store.places;
+    let iteration_clause = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
     match &obligation.subject {
-        Subject::Subscript(of) if obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
-            let position = places.text(&in_iteration(unit, &of.value, instance));
-            let bounds = bounds_text(unit, of);
-            format!("'{}' uses character {position}{at}, but '{}' has the characters {bounds}", of.reference, of.array)
-        }
-        Subject::Subscript(of) => {
-            let value = in_iteration(unit, &of.value, instance);
+        Subject::Subscript(subscript) if obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
+            let position = variables.text(&in_iteration(unit, &subscript.value, instance));
+            let bounds = bounds_text(unit, subscript);
             format!(
-                "'{}' is outside the bounds of '{}': subscript {} is {}{at}, {}",
-                of.reference,
-                of.array,
-                of.dimension.0,
-                places.text(&value),
-                violated_bounds(unit, of, &value)
+                "'{}' uses character {position}{iteration_clause}, but '{}' has the characters {bounds}",
+                subscript.reference, subscript.array
+            )
+        }
+        Subject::Subscript(subscript) => {
+            let value = in_iteration(unit, &subscript.value, instance);
+            format!(
+                "'{}' is outside the bounds of '{}': subscript {} is {}{iteration_clause}, {}",
+                subscript.reference,
+                subscript.array,
+                subscript.dimension.0,
+                variables.text(&value),
+                violated_bounds(unit, subscript, &value)
             )
         }
         Subject::Shapes { left, right, dimension } => format!(
-            "'{}' and '{}' have different extents in dimension {dimension}{at}: {} and {}",
+            "'{}' and '{}' have different extents in dimension {dimension}{iteration_clause}: {} and {}",
             left.0,
             right.0,
-            places.text(&in_iteration(unit, &left.1, instance)),
-            places.text(&in_iteration(unit, &right.1, instance))
+            variables.text(&in_iteration(unit, &left.1, instance)),
+            variables.text(&in_iteration(unit, &right.1, instance))
         ),
-        Subject::Sizes { there, needed } => format!(
-            "{}{at}, but {}",
-            capitalised(&there.text(&places.text(&in_iteration(unit, &there.number, instance)))),
-            needed.text(&places.text(&in_iteration(unit, &needed.number, instance)))
+        Subject::Sizes { there: available, needed: required } => format!(
+            "{}{iteration_clause}, but {}",
+            capitalised(&available.text(&variables.text(&in_iteration(unit, &available.number, instance)))),
+            required.text(&variables.text(&in_iteration(unit, &required.number, instance)))
         ),
         Subject::Callee { procedure, file, line, text } => {
-            let place = match file {
+            let location = match file {
                 Some(file) => format!("{}:{line}", file.display()),
                 None => format!("line {line}"),
             };
-            format!("Call to '{procedure}'{at} violates its precondition: {text} (required at {place})")
+            format!(
+                "Call to '{procedure}'{iteration_clause} violates its precondition: {text} (required at {location})"
+            )
         }
     }
 }
 
 /// Describes the bounds that a subscript violates. A value such as `m` looks valid beside the bounds `1:m`, and fails
 /// only for the sizes with which the statement is reached. The text then names the violated bound.
-fn violated_bounds(unit: &SymbolicUnit<'_>, of: &BoundedSubscript, value: &Term) -> String {
-    let places = &unit.store.places;
-    match &of.upper {
-        Some(upper) if is_at_least(upper, value) && !is_at_least(&of.lower, value) => {
-            format!("which is below the lower bound {} here", places.text(&of.lower))
+fn violated_bounds(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript, value: &Term) -> String {
+    let variables = &unit.store.places;
+    match &subscript.upper {
+        Some(upper) if is_at_least(upper, value) && !is_at_least(&subscript.lower, value) => {
+            format!("which is below the lower bound {} here", variables.text(&subscript.lower))
         }
-        Some(upper) if is_at_least(value, &of.lower) && !is_at_least(value, upper) => {
-            format!("which is above the upper bound {} here", places.text(upper))
+        Some(upper) if is_at_least(value, &subscript.lower) && !is_at_least(value, upper) => {
+            format!("which is above the upper bound {} here", variables.text(upper))
         }
-        _ => format!("but the bounds are {}", bounds_text(unit, of)),
+        _ => format!("but the bounds are {}", bounds_text(unit, subscript)),
     }
 }
 
-fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
-    let upper = of.upper.as_ref().map_or("*".to_owned(), |upper| unit.store.places.text(upper));
-    format!("{}:{upper}", unit.store.places.text(&of.lower))
+fn bounds_text(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript) -> String {
+    let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| unit.store.places.text(upper));
+    format!("{}:{upper}", unit.store.places.text(&subscript.lower))
 }
 
 /// Replaces each loop counter in a term by its value in the failing iteration, which `instance` identifies.
 fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
     let Some(instance) = instance else { return term.clone() };
-    let replace = |place: SymbolicVariable| {
+    let replace = |variable: SymbolicVariable| {
         instance.iterations.iter().find_map(|iteration| {
-            let at = unit.store.regions[iteration.region].counters.iter().position(|counter| counter.place == place)?;
-            iteration.value(&unit.store.regions, at)
+            let index =
+                unit.store.regions[iteration.region].counters.iter().position(|counter| counter.place == variable)?;
+            iteration.value(&unit.store.regions, index)
         })
     };
     substitute(term, &replace).unwrap_or_else(|| term.clone())
@@ -241,13 +254,13 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation: &Ob
         let region = &unit.store.regions[iteration.region];
         let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
         let line = line_of(unit, unit.code.tree.statements[unit.code.flow.loops.loops[id].header].span);
-        for (at, counter) in region.counters.iter().enumerate() {
-            let is_last = iteration.is_last(at);
+        for (index, counter) in region.counters.iter().enumerate() {
+            let is_last = iteration.is_last(index);
             let bound = unit.store.places.text(if is_last { &counter.upper } else { &counter.lower });
             let verb = if is_last { "ends" } else { "begins" };
             finding.remark(format!("the loop over '{}' {verb} at {bound} (line {line})", counter.name));
-            if let Subject::Subscript(of) = &obligation.subject
-                && let Some(hint) = hint(unit, of, counter, is_last, instance)
+            if let Subject::Subscript(subscript) = &obligation.subject
+                && let Some(hint) = hint(unit, subscript, counter, is_last, instance)
             {
                 finding.remark(hint);
             }
@@ -258,28 +271,29 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation: &Ob
 /// Suggests a single change that would fix the failure: a different start or end of a loop, or a wider array bound.
 fn hint(
     unit: &SymbolicUnit<'_>,
-    of: &BoundedSubscript,
+    subscript: &BoundedSubscript,
     counter: &crate::forward::Counter,
     is_last: bool,
     instance: &Instance,
 ) -> Option<String> {
-    let slope = of.value.coefficient(&camfort_math::symbolic::Atom::SymbolicVariable(counter.place));
+    let slope = subscript.value.coefficient(&camfort_math::symbolic::Atom::SymbolicVariable(counter.place));
     if slope.abs() != 1 || counter.value != camfort_math::symbolic::place_term(counter.place) {
         return None;
     }
-    let value = in_iteration(unit, &of.value, Some(instance));
-    let below = camfort_math::symbolic::difference(&of.lower, &value)?.as_constant().filter(|&by| by > 0);
-    let above = of.upper.as_ref().and_then(|upper| camfort_math::symbolic::difference(&value, upper));
-    let above = above.and_then(|by| by.as_constant()).filter(|&by| by > 0);
-    let by = below.or(above)?;
+    let value = in_iteration(unit, &subscript.value, Some(instance));
+    let below =
+        camfort_math::symbolic::difference(&subscript.lower, &value)?.as_constant().filter(|&distance| distance > 0);
+    let above = subscript.upper.as_ref().and_then(|upper| camfort_math::symbolic::difference(&value, upper));
+    let above = above.and_then(|distance| distance.as_constant()).filter(|&distance| distance > 0);
+    let excess = below.or(above)?;
     let end = if is_last { counter.last.clone()? } else { counter.first.clone() };
     let forward = if below.is_some() { slope } else { -slope };
-    let better = end.checked_add_constant(by.checked_mul(forward)?)?;
+    let suggested_end = end.checked_add_constant(excess.checked_mul(forward)?)?;
     let word = if is_last { "to" } else { "from" };
     let side = if below.is_some() { "lower" } else { "upper" };
     let wider = unit.store.places.text(&value);
-    let better = unit.store.places.text(&better);
-    Some(format!("to stay within the bounds, run the loop {word} {better}, or make the {side} bound {wider}"))
+    let suggested_end = unit.store.places.text(&suggested_end);
+    Some(format!("to stay within the bounds, run the loop {word} {suggested_end}, or make the {side} bound {wider}"))
 }
 
 /// Adds a remark for each of the first few unproven obligations. The obligations for the lower and upper bound of a
@@ -328,17 +342,29 @@ fn contradiction(
 
 /// Formats a proof obligation as a clause for use in a message.
 pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) -> String {
-    let places = &unit.store.places;
+    let variables = &unit.store.places;
     match &obligation.subject {
-        Subject::Subscript(of) => {
-            format!("subscript {} of '{}' must be within {}", of.dimension.0, of.reference, bounds_text(unit, of))
+        Subject::Subscript(subscript) => {
+            format!(
+                "subscript {} of '{}' must be within {}",
+                subscript.dimension.0,
+                subscript.reference,
+                bounds_text(unit, subscript)
+            )
         }
         Subject::Shapes { left, right, dimension } => {
-            let (one, other) = (places.extent_text(&left.1), places.extent_text(&right.1));
-            format!("'{}' and '{}' must have equal extents in dimension {dimension}: {one} = {other}", left.0, right.0)
+            let (left_extent, right_extent) = (variables.extent_text(&left.1), variables.extent_text(&right.1));
+            format!(
+                "'{}' and '{}' must have equal extents in dimension {dimension}: {left_extent} = {right_extent}",
+                left.0, right.0
+            )
         }
-        Subject::Sizes { there, needed } => {
-            format!("{}, and {}", there.text(&places.text(&there.number)), needed.text(&places.text(&needed.number)))
+        Subject::Sizes { there: available, needed: required } => {
+            format!(
+                "{}, and {}",
+                available.text(&variables.text(&available.number)),
+                required.text(&variables.text(&required.number))
+            )
         }
         Subject::Callee { procedure, line, text, .. } => format!("in '{procedure}' (line {line}), {text}"),
     }
@@ -350,36 +376,40 @@ fn only_if(
     equality: &Equality,
     earlier: &[&Obligation],
 ) -> Finding {
-    let places = &unit.store.places;
+    let variables = &unit.store.places;
     let Equality { array, left, right, slack } = equality;
-    let of_callee = is_of_callee(checked, &rules::CALL_BREAKS_ASSUMPTION);
-    let one = places.extent_text(&left.1);
+    let concerns_callee = is_of_callee(checked, &rules::CALL_BREAKS_ASSUMPTION);
+    let left_extent = variables.extent_text(&left.1);
     let (rule, condition) = match right {
         Some(right) => {
-            let other = places.extent_text(&right.1);
+            let right_extent = variables.extent_text(&right.1);
             let relation = match slack {
                 // Two different values can have the same name, for example before and after an assignment.
-                0 if one == other => format!("are equal: they come from two different values of {one}"),
-                0 => format!("are equal: {one} = {other}"),
-                _ => format!("differ by at most {slack}: they are {one} and {other}"),
+                0 if left_extent == right_extent => {
+                    format!("are equal: they come from two different values of {left_extent}")
+                }
+                0 => format!("are equal: {left_extent} = {right_extent}"),
+                _ => format!("differ by at most {slack}: they are {left_extent} and {right_extent}"),
             };
             (
                 &rules::ONLY_WHEN_SQUARE,
                 format!("extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0),
             )
         }
-        None => (&rules::ONLY_WHEN_ONE, format!("extent of '{array}' in dimension {} is 1: {one} = 1", left.0)),
+        None => (&rules::ONLY_WHEN_ONE, format!("extent of '{array}' in dimension {} is 1: {left_extent} = 1", left.0)),
     };
-    let (rule, noun) = if of_callee { (&rules::CALL_BREAKS_ASSUMPTION, "call") } else { (rule, "statement") };
+    let (rule, noun) = if concerns_callee { (&rules::CALL_BREAKS_ASSUMPTION, "call") } else { (rule, "statement") };
     let mut finding =
         Finding::new(rule, location(unit, checked), format!("The {noun} is correct only if the {condition}"));
-    if let Some(other) = earlier.iter().flat_map(|obligation| obligation.subject.quoted()).find(|name| name != array) {
+    if let Some(other_array) =
+        earlier.iter().flat_map(|obligation| obligation.subject.quoted()).find(|name| name != array)
+    {
         finding.message =
-            format!("An earlier use of '{other}' and this {noun} are both correct only for special sizes");
+            format!("An earlier use of '{other_array}' and this {noun} are both correct only for special sizes");
         finding.remark(format!("both are correct only if the {condition}"));
     }
     finding.concerns(array);
-    if of_callee {
+    if concerns_callee {
         finding.lower(Mitigation::ValidForSomeExtents);
     }
     list_requirements(unit, checked, earlier, &mut finding);
@@ -388,39 +418,54 @@ fn only_if(
 
 fn may_fail(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, number: usize, model: &Model) -> Finding {
     let obligation = &checked.obligations[number];
-    let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
+    let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
     let mut values: Vec<String> = Vec::new();
-    let mut places = Vec::new();
-    checked.reached.places(&mut places);
-    obligation.guard.places(&mut places);
-    obligation.condition.places(&mut places);
-    places.sort_unstable();
-    places.dedup();
+    let mut variables = Vec::new();
+    checked.reached.places(&mut variables);
+    obligation.guard.places(&mut variables);
+    obligation.condition.places(&mut variables);
+    variables.sort_unstable();
+    variables.dedup();
     let mut truths: Vec<SymbolicVariable> = truths(&checked.reached);
-    truths.extend(places.iter().filter(|&&place| matches!(unit.store.places.info(place).origin, PlaceOrigin::Data(_))));
-    for place in places.into_iter().filter(|place| !truths.contains(place)) {
-        values.push(format!("{} = {}", unit.store.places.info(place).text, value(place)));
+    truths.extend(
+        variables.iter().filter(|&&variable| matches!(unit.store.places.info(variable).origin, PlaceOrigin::Data(_))),
+    );
+    for variable in variables.into_iter().filter(|variable| !truths.contains(variable)) {
+        values.push(format!("{} = {}", unit.store.places.info(variable).text, value(variable)));
     }
     let number_of =
         |term: &Term| value_of(term, &value).map_or_else(|| unit.store.places.text(term), |value| value.to_string());
-    let what = match &obligation.subject {
-        Subject::Subscript(of) => {
-            let upper = of.upper.as_ref().map_or("*".to_owned(), &number_of);
-            let (index, lower) = (number_of(&of.value), number_of(&of.lower));
-            format!("subscript {} of '{}' is {index}, but the bounds are {lower}:{upper}", of.dimension.0, of.reference)
+    let description = match &obligation.subject {
+        Subject::Subscript(subscript) => {
+            let upper = subscript.upper.as_ref().map_or("*".to_owned(), &number_of);
+            let (index, lower) = (number_of(&subscript.value), number_of(&subscript.lower));
+            format!(
+                "subscript {} of '{}' is {index}, but the bounds are {lower}:{upper}",
+                subscript.dimension.0, subscript.reference
+            )
         }
         Subject::Shapes { left, right, dimension } => {
-            let (one, other) = (number_of(&left.1), number_of(&right.1));
-            format!("'{}' and '{}' have extents {one} and {other} in dimension {dimension}", left.0, right.0)
+            let (left_extent, right_extent) = (number_of(&left.1), number_of(&right.1));
+            format!(
+                "'{}' and '{}' have extents {left_extent} and {right_extent} in dimension {dimension}",
+                left.0, right.0
+            )
         }
-        Subject::Sizes { there, needed } => {
-            format!("{}, but {}", there.text(&number_of(&there.number)), needed.text(&number_of(&needed.number)))
+        Subject::Sizes { there: available, needed: required } => {
+            format!(
+                "{}, but {}",
+                available.text(&number_of(&available.number)),
+                required.text(&number_of(&required.number))
+            )
         }
         Subject::Callee { .. } => obligation_text(unit, obligation),
     };
-    let with = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
-    let mut finding =
-        Finding::new(&rules::MAY_FAIL, location(unit, checked), format!("The statement may fail{with}: {what}"));
+    let values_clause = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
+    let mut finding = Finding::new(
+        &rules::MAY_FAIL,
+        location(unit, checked),
+        format!("The statement may fail{values_clause}: {description}"),
+    );
     blame(unit, obligation, &mut finding);
     finding
 }

@@ -19,8 +19,8 @@ impl Solver for Both {
 
 /// Returns the answer on which Z3 and the native procedure agree, or `Unknown` if they disagree or either gives up.
 /// Witnesses need no comparison, because the Z3 solver reports the witness that the native procedure finds.
-fn agreed(of_z3: Answer, of_native: Answer) -> Answer {
-    match (of_z3, of_native) {
+fn agreed(z3_answer: Answer, native_answer: Answer) -> Answer {
+    match (z3_answer, native_answer) {
         (Answer::Unknown(reason), _) | (_, Answer::Unknown(reason)) => Answer::Unknown(reason),
         (Answer::Empty, Answer::Empty) => Answer::Empty,
         (Answer::Witness(point), Answer::Witness(_)) => Answer::Witness(point),

@@ -73,11 +73,12 @@ pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right:
             Component::Within(set) => Some(set.ranges()),
             Component::Every => None,
         });
-        let near = |&(first, last): &(i64, i64)| [first.saturating_sub(1), first, last, last.saturating_add(1)];
-        let mut candidates: Vec<i64> = ranges.flatten().flat_map(near).chain([0]).collect();
+        let boundary_values =
+            |&(first, last): &(i64, i64)| [first.saturating_sub(1), first, last, last.saturating_add(1)];
+        let mut candidates: Vec<i64> = ranges.flatten().flat_map(boundary_values).chain([0]).collect();
         candidates.sort_unstable_by_key(|value| (value.unsigned_abs(), *value < 0));
         candidates.dedup();
-        let found = witness[dimension];
+        let original_value = witness[dimension];
         for value in candidates {
             if tests.spend(cost_of_test).is_err() {
                 return witness;
@@ -86,7 +87,7 @@ pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right:
             if left.holds(&witness) && !right.holds(&witness) {
                 break;
             }
-            witness[dimension] = found;
+            witness[dimension] = original_value;
         }
     }
     witness

@@ -38,17 +38,22 @@ fn the_linked_z3_keeps_its_contract() {
 fn a_resource_limit_gives_unknown() {
     // Pairwise different offsets in a range one too small: a pigeonhole problem, hard for any solver of this kind.
     let pigeons = 11;
-    let points = |dimension: usize, other: usize, value: i64| {
-        let component = |at| {
-            if at == dimension || at == other { Component::Within(IntegerSet::single(value)) } else { Component::Every }
+    let points = |dimension: usize, other_dimension: usize, value: i64| {
+        let component = |index| {
+            if index == dimension || index == other_dimension {
+                Component::Within(IntegerSet::single(value))
+            } else {
+                Component::Every
+            }
         };
         Scheme::new((0..pigeons).map(component).collect())
     };
     let hole = IntegerSet::from_ranges([(0, pigeons as i64 - 2)]).expect("not empty");
     let left = Unf::new(pigeons, [Scheme::new(vec![Component::Within(hole); pigeons])]);
-    let pairs = (0..pigeons)
-        .flat_map(|one| (0..one).flat_map(move |two| (0..pigeons as i64 - 1).map(move |at| (one, two, at))));
-    let right = Unf::new(pigeons, pairs.map(|(one, two, at)| points(one, two, at)));
+    let pairs = (0..pigeons).flat_map(|first| {
+        (0..first).flat_map(move |two| (0..pigeons as i64 - 1).map(move |value| (first, two, value)))
+    });
+    let right = Unf::new(pigeons, pairs.map(|(first, two, value)| points(first, two, value)));
     assert!(matches!(Z3::new(100_000).difference(&left, &right), Answer::Unknown(_)));
     assert!(matches!(Native::new(100_000).difference(&left, &right), Answer::Unknown(_)));
 }
@@ -57,7 +62,7 @@ fn a_resource_limit_gives_unknown() {
 fn a_witness_is_moved_within_a_budget() {
     let _limit = timeout::time_limit();
     // There are too many ranges to try all their ends, but the result must still be a witness.
-    let ranges = (0..60_000).map(|at| (4 * at, 4 * at + 1));
+    let ranges = (0..60_000).map(|index| (4 * index, 4 * index + 1));
     let left = Unf::new(
         1,
         [Scheme::new(vec![Component::Within(IntegerSet::from_ranges([(7, 9_000_000)]).expect("not empty"))])],
@@ -141,13 +146,13 @@ fn union(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
 /// Generates a union of array reads with every kind of index.
 fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
-    let place = prop_oneof![
+    let index = prop_oneof![
         6 => (direction, -2i64..=2).prop_map(|(direction, offset)| DecodedIndex::Offset(direction, offset)),
         3 => (-1i64..=1).prop_map(DecodedIndex::Fixed),
         1 => Just(DecodedIndex::named("wall")),
         1 => Just(DecodedIndex::SomeFixed),
     ];
-    let code = place.prop_map(|place| Component::Within(place.code().expect("it has an integer")));
+    let code = index.prop_map(|index| Component::Within(index.code().expect("it has an integer")));
     let component = prop_oneof![1 => Just(Component::Every), 8 => code];
     let read = prop::collection::vec(component, rank).prop_map(SubscriptScheme::new);
     prop::collection::vec(read, 0..=6).prop_map(move |reads| Unf::new(rank, reads).to_index())
@@ -156,11 +161,11 @@ fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
 /// Returns the points on which a test compares sets by brute force. They extend one step beyond the generated ranges,
 /// so that an unconstrained dimension differs from a full range.
 fn window(rank: usize) -> Vec<Vec<i64>> {
-    let beyond = reach(rank) + 1;
+    let radius = reach(rank) + 1;
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
         let longer =
-            |point: &Vec<i64>| (-beyond..=beyond).map(|last| [point.as_slice(), &[last]].concat()).collect::<Vec<_>>();
+            |point: &Vec<i64>| (-radius..=radius).map(|last| [point.as_slice(), &[last]].concat()).collect::<Vec<_>>();
         points = points.iter().flat_map(longer).collect();
     }
     points
@@ -172,9 +177,9 @@ proptest! {
     #[test]
     fn native_and_z3_agree_on_all_places((left, right) in (1usize..=3).prop_flat_map(|rank| (places(rank), places(rank)))) {
         for (left, right) in [(&left, &right), (&left, &left.union(&right)), (&left.union(&right), &right)] {
-            let (of_native, of_z3) = (Native::default().difference(left, right), Z3::default().difference(left, right));
-            prop_assert_eq!(&of_native, &of_z3);
-            match of_native {
+            let (native_answer, z3_answer) = (Native::default().difference(left, right), Z3::default().difference(left, right));
+            prop_assert_eq!(&native_answer, &z3_answer);
+            match native_answer {
                 Answer::Empty => {}
                 Answer::Witness(point) => prop_assert!(left.holds(&point) && !right.holds(&point)),
                 Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
@@ -191,17 +196,17 @@ proptest! {
         // In every second pair, one set contains the other. Random pairs rarely do.
         let right = if shared { right.union(&left) } else { right };
         let (mut native, mut z3) = (Native::default(), Z3::default());
-        let outside = window(left.rank()).iter().any(|point| left.holds(point) && !right.holds(point));
-        let (of_native, of_z3) = (native.difference(&left, &right), z3.difference(&left, &right));
+        let has_witness = window(left.rank()).iter().any(|point| left.holds(point) && !right.holds(point));
+        let (native_answer, z3_answer) = (native.difference(&left, &right), z3.difference(&left, &right));
         // The witness is the same too.
-        prop_assert_eq!(&of_native, &of_z3);
-        for answer in [of_native, of_z3] {
+        prop_assert_eq!(&native_answer, &z3_answer);
+        for answer in [native_answer, z3_answer] {
             match answer {
-                Answer::Empty => prop_assert!(!outside),
-                Answer::Witness(point) => prop_assert!(outside && left.holds(&point) && !right.holds(&point)),
+                Answer::Empty => prop_assert!(!has_witness),
+                Answer::Witness(point) => prop_assert!(has_witness && left.holds(&point) && !right.holds(&point)),
                 Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
             }
         }
-        prop_assert!(!outside || compare(&mut native, &left, &right) != Comparison::Same);
+        prop_assert!(!has_witness || compare(&mut native, &left, &right) != Comparison::Same);
     }
 }

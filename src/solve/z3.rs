@@ -91,11 +91,11 @@ pub(super) fn require_room() {
 }
 
 fn atoms(union: &Unf<IntegerSet>) -> usize {
-    let of_component = |component: &Component<IntegerSet>| match component {
+    let range_count = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => set.ranges().len(),
         Component::Every => 0,
     };
-    union.schemes().iter().flat_map(|scheme| &scheme.components).map(of_component).sum()
+    union.schemes().iter().flat_map(|scheme| &scheme.components).map(range_count).sum()
 }
 
 /// Returns a Z3 formula that is true exactly if the vector `offsets` is in `union`.
@@ -122,10 +122,10 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
 }
 
 /// Returns the vector that the native procedure finds in `left` but not in `right`, so that the report does not depend
-/// on the solver. Falls back to Z3's vector `found` if the native procedure gives up.
-fn canonical_witness(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
+/// on the solver. Falls back to Z3's vector `z3_witness` if the native procedure gives up.
+fn canonical_witness(z3_witness: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     match Native::default().difference(left, right) {
         Answer::Witness(witness) => witness,
-        Answer::Empty | Answer::Unknown(_) => towards_zero(found, left, right),
+        Answer::Empty | Answer::Unknown(_) => towards_zero(z3_witness, left, right),
     }
 }

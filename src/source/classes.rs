@@ -17,10 +17,10 @@ pub(super) enum ByteClass {
 const CLASSES: [ByteClass; 256] = {
     let mut classes = [ByteClass::Plain; 256];
     let blanks = [b' ', b'\t', b'\r', 0x0b, 0x0c, 0, 0x1a];
-    let mut at = 0;
-    while at < blanks.len() {
-        classes[blanks[at] as usize] = ByteClass::Blank;
-        at += 1;
+    let mut index = 0;
+    while index < blanks.len() {
+        classes[blanks[index] as usize] = ByteClass::Blank;
+        index += 1;
     }
     classes[b'h' as usize] = ByteClass::LetterH;
     classes[b'H' as usize] = ByteClass::LetterH;
@@ -35,15 +35,15 @@ const CLASSES: [ByteClass; 256] = {
 /// A lookup table that maps each byte without a special meaning in any context to its lower case, and all other bytes
 /// to 0.
 pub(super) const PLAIN: [u8; 256] = {
-    let mut plain = [0; 256];
-    let mut at = 0;
-    while at < plain.len() {
-        if matches!(CLASSES[at], ByteClass::Plain) {
-            plain[at] = (at as u8).to_ascii_lowercase();
+    let mut table = [0; 256];
+    let mut byte = 0;
+    while byte < table.len() {
+        if matches!(CLASSES[byte], ByteClass::Plain) {
+            table[byte] = (byte as u8).to_ascii_lowercase();
         }
-        at += 1;
+        byte += 1;
     }
-    plain
+    table
 };
 
 /// Classifies a byte outside character and Hollerith constants.
@@ -59,7 +59,7 @@ pub(super) fn is_blank(byte: u8) -> bool {
 /// Returns the index of the first byte that is not a blank.
 pub(super) fn first_nonblank(text: &[u8]) -> Option<usize> {
     let spaces = indentation(text);
-    text[spaces..].iter().position(|&byte| !is_blank(byte)).map(|at| spaces + at)
+    text[spaces..].iter().position(|&byte| !is_blank(byte)).map(|offset| spaces + offset)
 }
 
 /// Counts leading spaces, eight bytes at a time. Near the end of the text, the count may be too low. Much Fortran
@@ -68,9 +68,9 @@ pub(super) fn first_nonblank(text: &[u8]) -> Option<usize> {
 pub fn indentation(text: &[u8]) -> usize {
     let (words, _) = text.as_chunks::<8>();
     for (index, &word) in words.iter().enumerate() {
-        let others = u64::from_le_bytes(word) ^ u64::from_le_bytes([b' '; 8]);
-        if others != 0 {
-            return 8 * index + others.trailing_zeros() as usize / 8;
+        let non_space_bits = u64::from_le_bytes(word) ^ u64::from_le_bytes([b' '; 8]);
+        if non_space_bits != 0 {
+            return 8 * index + non_space_bits.trailing_zeros() as usize / 8;
         }
     }
     8 * words.len()

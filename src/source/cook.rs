@@ -29,21 +29,21 @@ pub(super) enum TextOrigin<'a> {
 }
 
 impl<'a> TextOrigin<'a> {
-    /// Returns the mapping for the rest of the text, starting at byte `at`.
-    pub(super) fn from(self, at: usize) -> TextOrigin<'a> {
+    /// Returns the mapping for the rest of the text, starting at byte `position`.
+    pub(super) fn from(self, position: usize) -> TextOrigin<'a> {
         match self {
-            TextOrigin::Sequential(base) => TextOrigin::Sequential(base + at as u32),
+            TextOrigin::Sequential(base) => TextOrigin::Sequential(base + position as u32),
             TextOrigin::Macro(offset) => TextOrigin::Macro(offset),
-            TextOrigin::Mapped(offsets) => TextOrigin::Mapped(offsets.get(at..).unwrap_or_default()),
+            TextOrigin::Mapped(offsets) => TextOrigin::Mapped(offsets.get(position..).unwrap_or_default()),
         }
     }
 
-    /// Returns the source offset of byte `at`.
-    pub(super) fn source_offset(self, at: usize) -> u32 {
+    /// Returns the source offset of byte `position`.
+    pub(super) fn source_offset(self, position: usize) -> u32 {
         match self {
-            TextOrigin::Sequential(base) => base + at as u32,
+            TextOrigin::Sequential(base) => base + position as u32,
             TextOrigin::Macro(offset) => offset,
-            TextOrigin::Mapped(offsets) => offsets.get(at).or(offsets.last()).copied().unwrap_or_default(),
+            TextOrigin::Mapped(offsets) => offsets.get(position).or(offsets.last()).copied().unwrap_or_default(),
         }
     }
 }
@@ -174,38 +174,40 @@ impl Cooker {
 
     /// Appends statement text up to the first comment or continuation character.
     pub(super) fn cook(&mut self, text: &[u8], origin: TextOrigin) -> CookingEnd {
-        let mut at = 0;
-        while at < text.len() {
+        let mut position = 0;
+        while position < text.len() {
             match self.context {
-                LexicalContext::Quoted(quote) => match self.quoted(text, at, origin, quote) {
-                    Ok(next) => at = next,
+                LexicalContext::Quoted(quote) => match self.quoted(text, position, origin, quote) {
+                    Ok(next) => position = next,
                     Err(ampersand) => return CookingEnd::Ampersand(ampersand),
                 },
                 LexicalContext::Hollerith(missing) => {
-                    let count = (missing as usize).min(text.len() - at);
-                    self.copy(&text[at..at + count], at, origin);
-                    at += count;
+                    let count = (missing as usize).min(text.len() - position);
+                    self.copy(&text[position..position + count], position, origin);
+                    position += count;
                     let left = missing - count as u32;
                     self.context = if left == 0 { LexicalContext::Code } else { LexicalContext::Hollerith(left) };
                 }
-                LexicalContext::Code => match class(text[at]) {
-                    ByteClass::Plain | ByteClass::LetterH | ByteClass::Blank => at = self.code(text, at, origin),
-                    ByteClass::Quote => {
-                        self.quote(text[at], origin.source_offset(at));
-                        at += 1;
+                LexicalContext::Code => match class(text[position]) {
+                    ByteClass::Plain | ByteClass::LetterH | ByteClass::Blank => {
+                        position = self.code(text, position, origin)
                     }
-                    ByteClass::Bang => return CookingEnd::Comment(at),
+                    ByteClass::Quote => {
+                        self.quote(text[position], origin.source_offset(position));
+                        position += 1;
+                    }
+                    ByteClass::Bang => return CookingEnd::Comment(position),
                     ByteClass::Semicolon => {
                         self.finish();
-                        at += 1;
+                        position += 1;
                     }
                     ByteClass::Ampersand => {
-                        let next = first_nonblank(&text[at + 1..]).map(|skip| text[at + 1 + skip]);
+                        let next = first_nonblank(&text[position + 1..]).map(|skip| text[position + 1 + skip]);
                         if self.keep_blanks && matches!(next, None | Some(b'!')) {
-                            return CookingEnd::Ampersand(at);
+                            return CookingEnd::Ampersand(position);
                         }
-                        self.push(b'&', origin.source_offset(at));
-                        at += 1;
+                        self.push(b'&', origin.source_offset(position));
+                        position += 1;
                     }
                 },
             }
@@ -214,14 +216,14 @@ impl Cooker {
     }
 
     /// Appends the expansion of a macro use. The expansion's last byte gets the source offset of the last byte of
-    /// `used`.
-    pub(super) fn cook_macro(&mut self, text: &[u8], used: Span) -> CookingEnd {
+    /// `use_span`.
+    pub(super) fn cook_macro(&mut self, text: &[u8], use_span: Span) -> CookingEnd {
         let before = self.cooked.len();
-        let stop = self.cook(text, TextOrigin::Macro(used.start));
+        let stop = self.cook(text, TextOrigin::Macro(use_span.start));
         if self.cooked.len() > before
             && let Some(last) = self.origins.last_mut()
         {
-            *last = used.end.max(used.start + 1) - 1;
+            *last = use_span.end.max(use_span.start + 1) - 1;
         }
         stop
     }
@@ -270,7 +272,7 @@ impl Cooker {
         }
         let mut span = match self.origins.get(start..end) {
             Some([first, .., last]) => Span::new(*first, last + 1),
-            Some([only]) => Span::new(*only, only + 1),
+            Some([origin]) => Span::new(*origin, origin + 1),
             _ => label.map(|(_, span)| span).unwrap_or_default(),
         };
         if let Some(name) = include_name(&self.cooked[start..]) {
@@ -317,30 +319,31 @@ impl Cooker {
 
     /// Copies code up to the next special character and returns its index.
     fn code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
-        let mut at = first_nonblank(&text[from..]).map_or(text.len(), |blanks| from + blanks);
-        self.pending_blank |= at > from;
-        if self.cooked.len() == self.start && self.label.is_none() && text.get(at).is_some_and(u8::is_ascii_digit) {
-            at = self.take_label(text, at, origin);
+        let mut position = first_nonblank(&text[from..]).map_or(text.len(), |blanks| from + blanks);
+        self.pending_blank |= position > from;
+        if self.cooked.len() == self.start && self.label.is_none() && text.get(position).is_some_and(u8::is_ascii_digit)
+        {
+            position = self.take_label(text, position, origin);
         }
         loop {
-            at = match origin {
-                TextOrigin::Sequential(base) => self.words(text, at, |at| base + at as u32),
-                _ => self.words(text, at, |at| origin.source_offset(at)),
+            position = match origin {
+                TextOrigin::Sequential(base) => self.words(text, position, |index| base + index as u32),
+                _ => self.words(text, position, |index| origin.source_offset(index)),
             };
-            self.from_macro |= matches!(origin, TextOrigin::Macro(_)) && at > from;
-            if !text.get(at).is_some_and(|byte| byte.eq_ignore_ascii_case(&b'h')) {
-                return at;
+            self.from_macro |= matches!(origin, TextOrigin::Macro(_)) && position > from;
+            if !text.get(position).is_some_and(|byte| byte.eq_ignore_ascii_case(&b'h')) {
+                return position;
             }
             if !self.keep_blanks {
-                self.keep_blank_before_count(&text[..at], origin);
+                self.keep_blank_before_count(&text[..position], origin);
             }
             let length = hollerith_length(&self.cooked[self.start..]);
             self.pending_blank = false;
-            self.push(b'h', origin.source_offset(at));
-            at += 1;
+            self.push(b'h', origin.source_offset(position));
+            position += 1;
             if let Some(length) = length {
                 self.context = LexicalContext::Hollerith(length);
-                return at;
+                return position;
             }
         }
     }
@@ -348,12 +351,12 @@ impl Cooker {
     /// Copies code up to the next special character, or to an `h` after a digit (a possible Hollerith constant), and
     /// returns that character's index.
     fn words(&mut self, text: &[u8], from: usize, origin: impl Fn(usize) -> u32) -> usize {
-        let mut at = from;
+        let mut position = from;
         loop {
-            let end = text.len().min(at + CHUNK);
-            at = self.words_of_chunk(&text[..end], at, &origin);
-            if at < end || end == text.len() {
-                return at;
+            let end = text.len().min(position + CHUNK);
+            position = self.words_of_chunk(&text[..end], position, &origin);
+            if position < end || end == text.len() {
+                return position;
             }
         }
     }
@@ -367,18 +370,18 @@ impl Cooker {
             false => (b' ', 0),
         };
         // Reserve space for everything, plus one pending blank from an earlier line.
-        let room = text.len() - from + 1;
-        self.cooked.resize(begin + room, 0);
-        self.origins.resize(begin + room, 0);
-        let cooked = &mut self.cooked[begin..begin + room];
-        let origins = &mut self.origins[begin..begin + room];
+        let capacity = text.len() - from + 1;
+        self.cooked.resize(begin + capacity, 0);
+        self.origins.resize(begin + capacity, 0);
+        let cooked = &mut self.cooked[begin..begin + capacity];
+        let origins = &mut self.origins[begin..begin + capacity];
         let (keep_blanks, mut pending_blank) = (self.keep_blanks, self.pending_blank);
-        let (mut at, mut to) = (from, 0);
-        while let Some(&byte) = text.get(at) {
+        let (mut position, mut to) = (from, 0);
+        while let Some(&byte) = text.get(position) {
             match class(byte) {
                 ByteClass::Blank => {
                     pending_blank = true;
-                    at += 1;
+                    position += 1;
                     continue;
                 }
                 ByteClass::Plain => {}
@@ -386,27 +389,27 @@ impl Cooker {
                 _ => break,
             }
             if std::mem::take(&mut pending_blank) && keep_blanks && is_name_byte(last) && is_name_byte(byte) {
-                (cooked[to], origins[to]) = (b' ', blank_between(last_origin, origin(at)));
+                (cooked[to], origins[to]) = (b' ', blank_between(last_origin, origin(position)));
                 to += 1;
             }
-            (cooked[to], origins[to]) = (byte.to_ascii_lowercase(), origin(at));
-            (at, to) = (at + 1, to + 1);
+            (cooked[to], origins[to]) = (byte.to_ascii_lowercase(), origin(position));
+            (position, to) = (position + 1, to + 1);
             // The ordinary bytes that follow are copied without checking their context.
-            let run = at;
-            for ((&byte, cooked), source) in text[at..].iter().zip(&mut cooked[to..]).zip(&mut origins[to..]) {
+            let run = position;
+            for ((&byte, cooked), source) in text[position..].iter().zip(&mut cooked[to..]).zip(&mut origins[to..]) {
                 if PLAIN[usize::from(byte)] == 0 {
                     break;
                 }
-                (*cooked, *source) = (PLAIN[usize::from(byte)], origin(at));
-                at += 1;
+                (*cooked, *source) = (PLAIN[usize::from(byte)], origin(position));
+                position += 1;
             }
-            to += at - run;
+            to += position - run;
             (last, last_origin) = (cooked[to - 1], origins[to - 1]);
         }
         self.pending_blank = pending_blank;
         self.cooked.truncate(begin + to);
         self.origins.truncate(begin + to);
-        at
+        position
     }
 
     /// Restores the blank before the count of a Hollerith constant in fixed form, as in `F8.3 4HABCD` or `STOP 3HEND`.
@@ -446,7 +449,7 @@ impl Cooker {
                 self.origins.resize(self.origins.len() + count, offset);
                 self.from_macro = true;
             }
-            TextOrigin::Mapped(_) => self.origins.extend((from..from + count).map(|at| origin.source_offset(at))),
+            TextOrigin::Mapped(_) => self.origins.extend((from..from + count).map(|index| origin.source_offset(index))),
         }
     }
 

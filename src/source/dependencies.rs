@@ -183,13 +183,13 @@ struct Trace {
 
 impl Trace {
     fn into_dependencies(self) -> Dependencies {
-        let mut all = self.own;
-        for used in self.used.values() {
-            all.facts.extend(&used.facts);
-            all.files.extend(used.files.iter().cloned());
-            all.headers.extend(used.headers.iter().cloned());
+        let mut dependencies = self.own;
+        for dependency in self.used.values() {
+            dependencies.facts.extend(&dependency.facts);
+            dependencies.files.extend(dependency.files.iter().cloned());
+            dependencies.headers.extend(dependency.headers.iter().cloned());
         }
-        all
+        dependencies
     }
 }
 

@@ -67,8 +67,8 @@ pub fn join(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Prescanned)> {
     let mut joined = Vec::new();
     // A compiler sees the lines of the other standard as comments, so they may stand between continuation lines.
     for api in DirectiveApi::ALL {
-        let own: Vec<&DirectiveLine<'_>> = lines.iter().filter(|line| line.api == api).collect();
-        for group in own.chunk_by(|line, next| is_continued(source.form, line, next)) {
+        let api_lines: Vec<&DirectiveLine<'_>> = lines.iter().filter(|line| line.api == api).collect();
+        for group in api_lines.chunk_by(|line, next| is_continued(source.form, line, next)) {
             let directive = JoinedDirective {
                 api,
                 lines: group.iter().map(|line| line.directive.span).collect(),
@@ -99,8 +99,8 @@ struct DirectiveLine<'s> {
 /// Parses an OpenMP or OpenACC directive line. Returns `None` if the compiler treats the line as a comment, or if it is
 /// another kind of directive.
 fn read_line<'s>(source: &'s Prescanned, directive: &'s Directive) -> Option<DirectiveLine<'s>> {
-    let (api, written) = split_sentinel(source.texts.bytes(directive.span))?;
-    let mut text = directive.expansion.as_deref().unwrap_or(written);
+    let (api, original_text) = split_sentinel(source.texts.bytes(directive.span))?;
+    let mut text = directive.expansion.as_deref().unwrap_or(original_text);
     let first = text.first().copied().unwrap_or(b' ');
     let mark = match source.form {
         SourceForm::Fixed if source.texts.locate(directive.span).1.column > 1 => return None,
@@ -109,9 +109,9 @@ fn read_line<'s>(source: &'s Prescanned, directive: &'s Directive) -> Option<Dir
             (!is_blank(first) && first != b'0').then_some(0)
         }
         SourceForm::Free if !is_blank(first) && first != b'&' => return None,
-        SourceForm::Free => first_nonblank(text).filter(|&at| text[at] == b'&'),
+        SourceForm::Free => first_nonblank(text).filter(|&index| text[index] == b'&'),
     };
-    let column = mark.map_or(usize::from(first == b'0'), |at| at + 1);
+    let column = mark.map_or(usize::from(first == b'0'), |index| index + 1);
     let text = trim_end(without_comment(text.get(column..)?));
     if text.is_empty() && mark.is_none() {
         return None;
@@ -133,9 +133,9 @@ fn without_sequence_number(text: &[u8], columns: Option<u32>) -> &[u8] {
 
 fn without_comment(text: &[u8]) -> &[u8] {
     let mut quote = None;
-    for (at, &byte) in text.iter().enumerate() {
+    for (index, &byte) in text.iter().enumerate() {
         match (quote, byte) {
-            (None, b'!') => return &text[..at],
+            (None, b'!') => return &text[..index],
             (None, b'\'' | b'"') => quote = Some(byte),
             (Some(open), _) if open == byte => quote = None,
             _ => {}

@@ -36,31 +36,31 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
     if line.starts_with(b"      ") {
         return initial(line, 5, 6, text_end);
     }
-    let mut at = 0;
+    let mut position = 0;
     let mut has_label = false;
-    while at < 5 && at < line.len() {
-        match line[at] {
+    while position < 5 && position < line.len() {
+        match line[position] {
             b'\t' => break,
-            b'!' => return Card::Comment(at),
+            b'!' => return Card::Comment(position),
             b'0'..=b'9' => has_label = true,
             byte if is_blank(byte) => {}
             // A statement that begins too far to the left.
-            _ => return initial(line, at, at, text_end),
+            _ => return initial(line, position, position, text_end),
         }
-        at += 1;
+        position += 1;
     }
-    match line.get(at) {
+    match line.get(position) {
         Some(b'\t') => {
             // The tab advances to column 7, and columns are counted from there.
-            let tab_end = line.len().min(limit.saturating_add(at + 1).saturating_sub(6));
-            match line.get(at + 1) {
+            let tab_end = line.len().min(limit.saturating_add(position + 1).saturating_sub(6));
+            match line.get(position + 1) {
                 Some(b'1'..=b'9' | b'&') if !has_label => {
-                    Card::Continuation { text: at + 2, text_end: tab_end.max(at + 2) }
+                    Card::Continuation { text: position + 2, text_end: tab_end.max(position + 2) }
                 }
-                _ => initial(line, at, at + 1, tab_end.max(at + 1)),
+                _ => initial(line, position, position + 1, tab_end.max(position + 1)),
             }
         }
-        None => initial(line, at, at, text_end),
+        None => initial(line, position, position, text_end),
         Some(b'0') => initial(line, 5, 6, text_end),
         Some(&byte) if is_blank(byte) => initial(line, 5, 6, text_end),
         Some(_) if has_label => initial(line, 5, 5, text_end),
@@ -73,7 +73,7 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
 /// Returns whether a piece of text begins with INCLUDE and a quote.
 fn is_include_line(text: &[u8]) -> bool {
     let (word, rest) = text.split_at(text.len().min(b"include".len()));
-    let name = first_nonblank(rest).map(|at| rest[at]);
+    let name = first_nonblank(rest).map(|index| rest[index]);
     word.eq_ignore_ascii_case(b"include") && matches!(name, Some(b'\'' | b'"'))
 }
 
@@ -94,12 +94,12 @@ impl Prescanner<'_> {
         let mut card = read_card(line, self.options.fixed_line_length);
         let unmasked;
         let mut code = line;
-        if let Card::Comment(at) = card {
-            if !self.is_conditional_code(&line[at..]) {
-                self.comment_line(line, at, offset);
+        if let Card::Comment(comment_start) = card {
+            if !self.is_conditional_code(&line[comment_start..]) {
+                self.comment_line(line, comment_start, offset);
                 return;
             }
-            unmasked = [&line[..at], b"  ", &line[at + 2..]].concat();
+            unmasked = [&line[..comment_start], b"  ", &line[comment_start + 2..]].concat();
             code = &unmasked;
             card = read_card(code, self.options.fixed_line_length);
         }
@@ -135,8 +135,8 @@ impl Prescanner<'_> {
     pub(super) fn fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
         let (code, is_spliced) = self.splice(code);
         let stop = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
-        if let CookingEnd::Comment(at) = stop {
-            self.trailing_comment(line, text + at, offset);
+        if let CookingEnd::Comment(comment_start) = stop {
+            self.trailing_comment(line, text + comment_start, offset);
         } else if is_spliced {
             self.spliced = Some(columns.saturating_sub(code.len()));
             return;
@@ -164,15 +164,15 @@ impl Prescanner<'_> {
         let mut digits = [0; 5];
         let mut count = 0;
         let mut span = Span::default();
-        for (at, &byte) in field.iter().enumerate().filter(|(_, byte)| byte.is_ascii_digit()) {
+        for (index, &byte) in field.iter().enumerate().filter(|(_, byte)| byte.is_ascii_digit()) {
             if count == 0 {
-                span.start = offset + at as u32;
+                span.start = offset + index as u32;
             }
             if let Some(digit) = digits.get_mut(count) {
                 *digit = byte;
                 count += 1;
             }
-            span.end = offset + at as u32 + 1;
+            span.end = offset + index as u32 + 1;
         }
         if count > 0 {
             self.cooker.set_label(label_value(&digits[..count]), span);

@@ -34,11 +34,11 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
 /// Returns two flags: whether a file's contents allow the source form `form`, and whether some line requires it.
 pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
     let evidence = FormEvidence::gather(bytes, usize::MAX, |_, _| false);
-    let (in_favour, against) = match form {
+    let (in_favour, contrary_evidence) = match form {
         SourceForm::Fixed => (evidence.fixed, evidence.free),
         SourceForm::Free => (evidence.free, evidence.fixed),
     };
-    (against == 0 || in_favour > 2 * against, in_favour > 0)
+    (contrary_evidence == 0 || in_favour > 2 * contrary_evidence, in_favour > 0)
 }
 
 /// Returns whether a line looks like a statement that begins in column 6. Fixed form reads it as a continuation line.
@@ -211,7 +211,7 @@ fn is_no_statement(line: &[u8]) -> bool {
         // No expression begins with two names: `c= stencil readOnce`.
         [b'c' | b'C', b'=', b' ', rest @ ..] if begins_with_two_names(rest) => true,
         [b'c' | b'C', rest @ ..] => {
-            let next = first_nonblank(rest).map_or(b' ', |at| rest[at]);
+            let next = first_nonblank(rest).map_or(b' ', |index| rest[index]);
             // `c = 1`, `c(i) = 1`, `c%x = 1`, `c => d`, `c: do`, or a longer name: `call`.
             let follows_name = matches!(next, b'=' | b'(' | b'%' | b':' | b'[' | b'_' | b'&');
             !follows_name && !rest[0].is_ascii_alphanumeric()
@@ -259,7 +259,7 @@ fn begins_like_statement(text: &[u8]) -> bool {
         return true;
     }
     let rest = &text[length..];
-    match first_nonblank(rest).map(|at| rest[at]) {
+    match first_nonblank(rest).map(|index| rest[index]) {
         Some(b'=' | b'%') => true,
         Some(b'(' | b':') => memchr::memchr(b'=', rest).is_some() || rest.windows(2).any(|pair| pair == b"::"),
         _ => false,
@@ -318,10 +318,10 @@ mod tests {
     proptest! {
         #[test]
         fn the_quick_look_misses_no_evidence(
-            plain in prop::sample::select(&[0, 398, 399, 400][..]),
+            plain_line_count in prop::sample::select(&[0, 398, 399, 400][..]),
             lines in "((|c|C |\\*|d|!|#| |  x|     |\t|/\\*|\\*/)(|&|1|x=1|call f|\\(| a| !)(|&| &\r| ! &)\n){0,4}",
         ) {
-            let text = "      x = 1\n".repeat(plain) + &lines;
+            let text = "      x = 1\n".repeat(plain_line_count) + &lines;
             let evidence = FormEvidence::gather(text.as_bytes(), SAMPLE_BYTES, |_, lines| lines == SAMPLE_LINES);
             prop_assert!(evidence.fixed == 0 || may_contradict(SourceForm::Free, text.as_bytes()));
             prop_assert!(evidence.free == 0 || may_contradict(SourceForm::Fixed, text.as_bytes()));

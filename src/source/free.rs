@@ -7,13 +7,13 @@ use super::prescan::{Continuation, Prescanner};
 impl Prescanner<'_> {
     /// Processes one free-form line. `offset` is the offset of its first byte.
     pub(super) fn free_line(&mut self, line: &[u8], offset: u32) {
-        let whole = line;
+        let untrimmed_line = line;
         let line = trim_end(line);
         let Some(first) = first_nonblank(line) else { return };
         let mut start = first;
         if line[first] == b'!' {
             if !self.is_conditional_code(&line[first..]) {
-                self.comment_line(whole, first, offset);
+                self.comment_line(untrimmed_line, first, offset);
                 return;
             }
             start = first + 2;
@@ -39,21 +39,21 @@ impl Prescanner<'_> {
         let text = &line[start.min(line.len())..];
         // A line with only `&`, or `&` and a comment, is not standard (clause 6.3.2.4). Compilers let it end the
         // statement. If the next line begins with `&`, they skip it like a comment line.
-        if continuing && !self.in_constant() && first_nonblank(text).is_none_or(|at| text[at] == b'!') {
-            if let Some(at) = first_nonblank(text) {
-                self.trailing_comment(whole, start + at, offset);
+        if continuing && !self.in_constant() && first_nonblank(text).is_none_or(|index| text[index] == b'!') {
+            if let Some(comment_start) = first_nonblank(text) {
+                self.trailing_comment(untrimmed_line, start + comment_start, offset);
             }
             if has_ampersand {
                 self.continuation = Continuation::WithAmpersand;
             }
             return;
         }
-        self.free_text(whole, start, offset);
+        self.free_text(untrimmed_line, start, offset);
     }
 
     /// Processes the statement text of a free-form line, starting at index `start`.
-    pub(super) fn free_text(&mut self, whole: &[u8], start: usize, offset: u32) {
-        let line = trim_end(whole);
+    pub(super) fn free_text(&mut self, untrimmed_line: &[u8], start: usize, offset: u32) {
+        let line = trim_end(untrimmed_line);
         let text = line.get(start..).unwrap_or_default();
         let (code, is_spliced) = self.splice(text);
         match self.feed(code, offset + start as u32) {
@@ -61,24 +61,27 @@ impl Prescanner<'_> {
                 self.spliced = Some(0);
                 return;
             }
-            CookingEnd::Ampersand(at) => {
+            CookingEnd::Ampersand(ampersand_index) => {
                 self.continuation = Continuation::Certain;
-                if let Some(skip) = text.get(at + 1..).and_then(first_nonblank) {
-                    self.trailing_comment(whole, start + at + 1 + skip, offset);
+                if let Some(skip) = text.get(ampersand_index + 1..).and_then(first_nonblank) {
+                    self.trailing_comment(untrimmed_line, start + ampersand_index + 1 + skip, offset);
                 }
             }
             stop => {
-                if let CookingEnd::Comment(at) = stop {
-                    self.trailing_comment(whole, start + at, offset);
+                if let CookingEnd::Comment(comment_start) = stop {
+                    self.trailing_comment(untrimmed_line, start + comment_start, offset);
                 }
-                if self.arguments_go_on(offset + whole.len() as u32 + 1) {
+                if self.arguments_go_on(offset + untrimmed_line.len() as u32 + 1) {
                     self.continuation = Continuation::Certain;
                     self.comments_seen = self.cooker.comments.len();
                     return;
                 }
                 // The blanks at the end of a line count in a Hollerith constant.
                 if let LexicalContext::Hollerith(_) = self.cooker.context {
-                    self.cooker.pad((whole.len() - line.len()) as u32, offset + (whole.len() as u32).saturating_sub(1));
+                    self.cooker.pad(
+                        (untrimmed_line.len() - line.len()) as u32,
+                        offset + (untrimmed_line.len() as u32).saturating_sub(1),
+                    );
                 }
                 self.finish_statement();
             }

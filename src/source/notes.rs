@@ -32,9 +32,9 @@ impl Notes {
     pub(super) fn finish(mut self) -> Vec<(Span, SourceNote)> {
         for (kind, &count) in self.counts.iter().enumerate() {
             if count > LIMIT {
-                let more = count - LIMIT;
+                let dropped_count = count - LIMIT;
                 let span = self.first_dropped[kind];
-                self.kept.push((span, summary(kind, more)));
+                self.kept.push((span, summary(kind, dropped_count)));
             }
         }
         self.kept
@@ -54,11 +54,19 @@ fn kind(note: &SourceNote) -> Option<usize> {
     })
 }
 
-fn summary(kind: usize, more: u32) -> SourceNote {
+fn summary(kind: usize, dropped_count: u32) -> SourceNote {
     match kind {
-        0 => SourceNote::NotIncluded { file: format!("{more} more files"), obstacle: IncludeObstacle::NotFound },
-        3 => SourceNote::UnbalancedConditional { reason: format!("{more} more conditionals are not balanced") },
-        4 => SourceNote::Preprocessor { reason: format!("{more} more preprocessor lines could not be parsed") },
-        _ => SourceNote::NotUnderstood { reason: format!("{more} more statements after this one could not be parsed") },
+        0 => {
+            SourceNote::NotIncluded { file: format!("{dropped_count} more files"), obstacle: IncludeObstacle::NotFound }
+        }
+        3 => {
+            SourceNote::UnbalancedConditional { reason: format!("{dropped_count} more conditionals are not balanced") }
+        }
+        4 => {
+            SourceNote::Preprocessor { reason: format!("{dropped_count} more preprocessor lines could not be parsed") }
+        }
+        _ => SourceNote::NotUnderstood {
+            reason: format!("{dropped_count} more statements after this one could not be parsed"),
+        },
     }
 }

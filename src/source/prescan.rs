@@ -255,15 +255,15 @@ impl<'o> Prescanner<'o> {
         let byte_order_mark = if bytes.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
         let line_end = line_end(&bytes);
         let is_included = !self.texts.is_empty();
-        let other = match self.form {
+        let other_form = match self.form {
             SourceForm::Fixed => SourceForm::Free,
             SourceForm::Free => SourceForm::Fixed,
         };
         // In a text for both forms, a line that only fixed form accepts is a mistake and not evidence.
         let has_other_form = is_included
-            && may_be_in(other, &bytes) == (true, true)
-            && !(other == SourceForm::Fixed && is_written_for_both_forms(&bytes));
-        let form = if has_other_form { other } else { self.form };
+            && may_be_in(other_form, &bytes) == (true, true)
+            && !(other_form == SourceForm::Fixed && is_written_for_both_forms(&bytes));
+        let form = if has_other_form { other_form } else { self.form };
         self.frames.push(ScanFrame {
             form,
             text: self.texts.len(),

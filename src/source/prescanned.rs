@@ -224,9 +224,9 @@ impl Prescanned {
             return Some(bytes.to_vec());
         }
         let origins = self.origins.get(statement.start as usize..statement.end as usize)?;
-        let inside = origins.iter().filter(|&&origin| span.start <= origin && origin < span.end);
+        let origins_in_span = origins.iter().filter(|&&origin| span.start <= origin && origin < span.end);
         let byte = |&origin: &u32| self.texts.bytes(Span::new(origin, origin + 1)).first().copied();
-        if statement.from_macro { None } else { inside.map(byte).collect() }
+        if statement.from_macro { None } else { origins_in_span.map(byte).collect() }
     }
 
     /// Returns whether the real build may replace the text of a span: the text uses the default value of a macro, or it

@@ -78,7 +78,7 @@ impl SourceText {
     }
 
     fn line_starts(&self) -> &[u32] {
-        let after_ends = || memchr::memchr_iter(self.line_end, &self.bytes).map(|at| at as u32 + 1);
+        let after_ends = || memchr::memchr_iter(self.line_end, &self.bytes).map(|index| index as u32 + 1);
         self.line_starts.get_or_init(|| std::iter::once(0).chain(after_ends()).collect())
     }
 
@@ -167,8 +167,8 @@ impl SourceTexts {
         let bases: Vec<Option<u32>> = other.texts.iter().map(|text| Some(self.of_path(&text.path)?.base)).collect();
         move |span| {
             let index = other.index_at(span.start);
-            let moved = |offset: u32, base: u32| offset.saturating_sub(other.texts[index].base).saturating_add(base);
-            bases[index].map_or_else(Span::default, |base| Span::new(moved(span.start, base), moved(span.end, base)))
+            let rebase = |offset: u32, base: u32| offset.saturating_sub(other.texts[index].base).saturating_add(base);
+            bases[index].map_or_else(Span::default, |base| Span::new(rebase(span.start, base), rebase(span.end, base)))
         }
     }
 

@@ -50,30 +50,37 @@ pub struct AssistOutcome {
 }
 
 impl AssistOutcome {
-    /// Adds the items that appear only in `further`, the results for another preprocessor configuration. A proposed
+    /// Adds the items that appear only in `other_outcome`, the results for another preprocessor configuration. A proposed
     /// comment insertion is withdrawn if that configuration compiles the statement but does not propose the same lines.
-    fn add_configuration(&mut self, view: &FileView<'_>, further: AssistOutcome) {
-        for known in self.computations.iter_mut().filter(|one| view.is_active(view.path(), one.location.start.line)) {
-            let counterpart = further.computations.iter().find(|other| other.location.start == known.location.start);
-            if counterpart.is_none_or(|other| other.insertions != known.insertions) {
-                known.insertions.clear();
+    fn add_configuration(&mut self, view: &FileView<'_>, other_outcome: AssistOutcome) {
+        for computation in self
+            .computations
+            .iter_mut()
+            .filter(|computation| view.is_active(view.path(), computation.location.start.line))
+        {
+            let counterpart = other_outcome
+                .computations
+                .iter()
+                .find(|candidate| candidate.location.start == computation.location.start);
+            if counterpart.is_none_or(|counterpart| counterpart.insertions != computation.insertions) {
+                computation.insertions.clear();
             }
         }
-        add_new(&mut self.computations, further.computations, |one| one.location.start);
-        add_new(&mut self.specifications, further.specifications, |one| one.location.start);
-        add_new(&mut self.regions, further.regions, |one| one.location.start);
-        self.blocks.extend(further.blocks);
+        add_new(&mut self.computations, other_outcome.computations, |computation| computation.location.start);
+        add_new(&mut self.specifications, other_outcome.specifications, |specification| specification.location.start);
+        add_new(&mut self.regions, other_outcome.regions, |mention| mention.location.start);
+        self.blocks.extend(other_outcome.blocks);
         self.blocks.sort_unstable();
         self.blocks.dedup_by_key(|(first, _)| *first);
     }
 }
 
-/// Inserts the items of `further` into `known`, which is sorted by position. An item is skipped if `known` already has
+/// Inserts the items of `new_items` into `items`, which is sorted by position. An item is skipped if `items` already has
 /// an item at the same position.
-fn add_new<T>(known: &mut Vec<T>, further: Vec<T>, position: fn(&T) -> LineColumn) {
-    for item in further {
-        if let Err(index) = known.binary_search_by_key(&position(&item), position) {
-            known.insert(index, item);
+fn add_new<T>(items: &mut Vec<T>, new_items: Vec<T>, position: fn(&T) -> LineColumn) {
+    for item in new_items {
+        if let Err(index) = items.binary_search_by_key(&position(&item), position) {
+            items.insert(index, item);
         }
     }
 }
@@ -176,8 +183,8 @@ impl Analysis for Assist {
         Assist { stencils: Stencils::new(stencils), require, marker, line_length }
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-        summarise(view, others)
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> AssistOutcome {
@@ -195,12 +202,18 @@ impl Analysis for Assist {
         let mut findings = checked.findings;
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
-        let lines =
-            |alone: &Inference| wrapped(insertions(tree, alone, &checked.covered, self.marker), self.line_length);
+        let lines = |inference: &Inference| {
+            wrapped(insertions(tree, inference, &checked.covered, self.marker), self.line_length)
+        };
         AssistOutcome {
             findings,
             computations: computations(input, lines),
-            specifications: input.specifications.attached.iter().filter_map(|one| written(input, one)).collect(),
+            specifications: input
+                .specifications
+                .attached
+                .iter()
+                .filter_map(|attached| written(input, attached))
+                .collect(),
             regions: region_mentions(input.scopes, input.specifications),
             blocks: blocks(tree, input.specifications),
             is_fixed_form: tree.source.form == SourceForm::Fixed,
@@ -208,8 +221,8 @@ impl Analysis for Assist {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> AssistOutcome) -> AssistOutcome {
-        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        for (further_view, outcome) in view.configurations()[1..].iter().zip(further) {
+        let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        for (further_view, outcome) in view.configurations()[1..].iter().zip(other_outcomes) {
             merged.add_configuration(further_view, outcome);
         }
         merged
@@ -236,21 +249,23 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
     let tree = input.scopes.tree;
     let inferred: HashMap<_, &InferredComputation> =
         input.inference.computations.iter().map(|computation| (computation.statement, computation)).collect();
-    let is_here = |computation: &&Computation| tree.source.texts.in_root(tree.statements[computation.statement].span);
+    let is_in_input_file =
+        |computation: &&Computation| tree.source.texts.in_root(tree.statements[computation.statement].span);
     let assisted = |computation: &Computation| {
         let inferred = inferred.get(&computation.statement).copied();
-        let alone = Inference { computations: inferred.cloned().into_iter().collect() };
+        let single_inference = Inference { computations: inferred.cloned().into_iter().collect() };
         AssistedComputation {
             location: input.place_of(computation.statement),
             unit: tree.unit_path(computation.unit),
             arrays: arrays(&tree.source.texts, computation, inferred),
-            insertions: lines(&alone),
+            insertions: lines(&single_inference),
             is_annotated_by_default: input.paper || inferred.is_some_and(|inferred| inferred.reads_neighbour),
         }
     };
-    let mut found: Vec<AssistedComputation> = input.computations.iter().filter(is_here).map(assisted).collect();
-    found.sort_by(|one, next| one.location.cmp(&next.location));
-    found
+    let mut computations: Vec<AssistedComputation> =
+        input.computations.iter().filter(is_in_input_file).map(assisted).collect();
+    computations.sort_by(|previous, next| previous.location.cmp(&next.location));
+    computations
 }
 
 fn arrays(
@@ -259,13 +274,15 @@ fn arrays(
     inferred: Option<&InferredComputation>,
 ) -> Vec<AssistedArray> {
     let specifications = |name: &str| -> Vec<String> {
-        let all = inferred.map_or(&[][..], |inferred| &inferred.specifications);
-        let of_array = all.iter().filter(|one| one.variables.iter().any(|variable| variable == name));
-        of_array.map(|one| one.text.clone()).collect()
+        let inferred_specifications = inferred.map_or(&[][..], |inferred| &inferred.specifications);
+        let array_specifications = inferred_specifications
+            .iter()
+            .filter(|specification| specification.variables.iter().any(|variable| variable == name));
+        array_specifications.map(|specification| specification.text.clone()).collect()
     };
     let reason = |name: &str| {
-        let all = inferred.map_or(&[][..], |inferred| &inferred.unspecified);
-        all.iter().find(|one| one.variable == name).map(|one| one.reason.explanation())
+        let unspecified_arrays = inferred.map_or(&[][..], |inferred| &inferred.unspecified);
+        unspecified_arrays.iter().find(|entry| entry.variable == name).map(|entry| entry.reason.explanation())
     };
     let assisted = |array: &Result<_, _>| match array {
         Ok(access) => {
@@ -318,21 +335,21 @@ fn one_line(text: &SpecificationText) -> String {
 /// Returns every mention of a region variable in the input file, in source order.
 fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -> Vec<RegionMention> {
     let texts = &scopes.tree.source.texts;
-    let mut found = Vec::new();
+    let mut mentions = Vec::new();
     for attached in &specifications.attached {
-        let place = (&attached.text, attached.unit, attached.order);
-        uses(scopes, &attached.specification.region, place, &mut found);
+        let site = (&attached.text, attached.unit, attached.order);
+        uses(scopes, &attached.specification.region, site, &mut mentions);
     }
     for (declared, _) in specifications.regions.all() {
-        let place = (&declared.text, declared.unit, declared.order);
-        uses(scopes, &declared.declaration.region, place, &mut found);
+        let site = (&declared.text, declared.unit, declared.order);
+        uses(scopes, &declared.declaration.region, site, &mut mentions);
         let location = Location::from_span(texts, declared.name_span());
         let variable = own_variable(scopes.tree, declared);
-        found.push(RegionMention { variable, file: location.path.clone(), location, is_declaration: true });
+        mentions.push(RegionMention { variable, file: location.path.clone(), location, is_declaration: true });
     }
-    found.retain(|mention| mention.location.path == texts.root().path);
-    found.sort_by(|one, next| one.location.cmp(&next.location));
-    found
+    mentions.retain(|mention| mention.location.path == texts.root().path);
+    mentions.sort_by(|previous, next| previous.location.cmp(&next.location));
+    mentions
 }
 
 /// Collects the uses of region variables in a region expression. The variables are resolved from the expression's
@@ -341,7 +358,7 @@ fn uses(
     scopes: &RegionScopes<'_>,
     region: &Region,
     (text, unit, order): (&SpecificationText, Option<UnitId>, usize),
-    found: &mut Vec<RegionMention>,
+    mentions: &mut Vec<RegionMention>,
 ) {
     let texts = &scopes.tree.source.texts;
     let sources: HashMap<String, RegionSource<'_>> = scopes.sources(region, unit, order).into_iter().collect();
@@ -360,15 +377,15 @@ fn uses(
         };
         if let Some((variable, file)) = declared {
             let location = Location::from_span(texts, span_of(text, name.offset, name.text.len()));
-            found.push(RegionMention { variable, location, is_declaration: false, file });
+            mentions.push(RegionMention { variable, location, is_declaration: false, file });
         }
     });
 }
 
 /// Returns the identity of a region variable that is declared in this file.
 fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
-    let of_module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
-    let scope = match of_module {
+    let module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
+    let scope = match module {
         Some(unit) => tree.unit_path(unit).to_ascii_lowercase(),
         None => {
             let Location { path, start, .. } = Location::from_span(&tree.source.texts, declared.name_span());

@@ -83,34 +83,43 @@ impl InferenceCounts {
     pub fn new(inference: &Inference) -> Self {
         let computations = &inference.computations;
         let mut unspecified = BTreeMap::new();
-        for array in computations.iter().flat_map(|one| &one.unspecified) {
+        for array in computations.iter().flat_map(|computation| &computation.unspecified) {
             *unspecified.entry(array.reason).or_default() += 1;
         }
         InferenceCounts {
             computations: computations.len(),
-            specified_computations: computations.iter().filter(|one| !one.specifications.is_empty()).count(),
-            fully_specified: computations.iter().filter(|one| one.unspecified.iter().all(is_shapeless)).count(),
-            linear_computations: computations.iter().filter(|one| !one.unspecified.iter().any(is_not_linear)).count(),
-            specifications: computations.iter().map(|one| one.specifications.len()).sum(),
+            specified_computations: computations
+                .iter()
+                .filter(|computation| !computation.specifications.is_empty())
+                .count(),
+            fully_specified: computations
+                .iter()
+                .filter(|computation| computation.unspecified.iter().all(is_shapeless))
+                .count(),
+            linear_computations: computations
+                .iter()
+                .filter(|computation| !computation.unspecified.iter().any(is_not_linear))
+                .count(),
+            specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
-            left_alone: computations.iter().filter(|one| one.is_left_alone).count(),
+            left_alone: computations.iter().filter(|computation| computation.is_left_alone).count(),
             insertions: 0,
         }
     }
 
     /// Returns a summary such as `12 specifications for 9 of 10 array computations`.
     pub fn sentence(&self) -> String {
-        let all = counted(self.computations, "array computation");
-        format!("{} for {} of {all}", counted(self.specifications, "specification"), self.specified_computations)
+        let total = counted(self.computations, "array computation");
+        format!("{} for {} of {total}", counted(self.specifications, "specification"), self.specified_computations)
     }
 
     /// Returns the lines that account for the remaining computations, and for the arrays without a specification.
     pub fn omissions(&self, shows_reasons: bool) -> String {
-        let others = self.computations - self.specified_computations - self.left_alone;
+        let remaining_count = self.computations - self.specified_computations - self.left_alone;
         let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
         let lines = [
             (self.left_alone, "pointwise computation", "left alone", " (--all annotates these too)"),
-            (others, "other computation", "without any specification", ""),
+            (remaining_count, "other computation", "without any specification", ""),
             (self.unspecified.values().sum(), "array", "without a specification, over all computations", hint),
         ];
         let lines = lines.into_iter().filter(|&(count, ..)| count > 0);
@@ -120,13 +129,13 @@ impl InferenceCounts {
     /// Formats the percentage of computations that have a specification for every array. Returns an empty string if
     /// there are no computations.
     pub fn shares(&self) -> String {
-        let share = |of: usize| 100.0 * self.fully_specified as f64 / of.max(1) as f64;
+        let share = |denominator: usize| 100.0 * self.fully_specified as f64 / denominator.max(1) as f64;
         match self.computations {
             0 => String::new(),
-            all => format!(
-                "{} with a specification for every array that has a stencil shape:\n{:>8.1} % of all {all}\n{:>8.1} % of the {} without an indirect or non-linear index\n",
+            total => format!(
+                "{} with a specification for every array that has a stencil shape:\n{:>8.1} % of all {total}\n{:>8.1} % of the {} without an indirect or non-linear index\n",
                 counted(self.fully_specified, "array computation"),
-                share(all),
+                share(total),
                 share(self.linear_computations),
                 self.linear_computations,
             ),

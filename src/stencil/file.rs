@@ -91,8 +91,8 @@ impl Library for SummaryLookup<'_, FileFunctions> {
 }
 
 /// Returns the read summaries of a file's procedures, for use by other files.
-pub fn summarise(view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-    computations::file_functions(view.tree(), view.names(), others)
+pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+    computations::file_functions(view.tree(), view.names(), summaries)
 }
 
 impl Stencils {
@@ -116,23 +116,25 @@ impl Stencils {
         let (tree, names) = (view.tree(), view.names());
         let modules = ModuleRegions::new(context.project, &self.regions);
         let specifications = attach::specifications(tree, names, modules);
-        let wanted: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();
+        let specified_statements: BTreeSet<_> =
+            specifications.attached.iter().map(|attached| attached.statement).collect();
         let (paper, library) = (self.options.paper, &context.summaries);
         let (computations, inference) = match depth {
-            Depth::Specified => {
-                (computations::specified_computations(tree, names, paper, &wanted, library), Inference::default())
-            }
+            Depth::Specified => (
+                computations::specified_computations(tree, names, paper, &specified_statements, library),
+                Inference::default(),
+            ),
             Depth::Inference => {
-                let computations = computations::computations(tree, names, paper, &wanted, library);
+                let computations = computations::computations(tree, names, paper, &specified_statements, library);
                 let inference = infer::infer(tree, &computations, self.options.inference(), &self.drafts);
                 (computations, inference)
             }
         };
         let mut file = StencilFile { view, modules, specifications, computations, inference, paper };
         let descriptions = as_specified(file.check_input(&file.scopes()));
-        for ((statement, array), described) in descriptions {
-            let at = file.computations.partition_point(|computation| computation.statement < statement);
-            file.computations[at].arrays[array] = described;
+        for ((statement, array), description) in descriptions {
+            let index = file.computations.partition_point(|computation| computation.statement < statement);
+            file.computations[index].arrays[array] = description;
         }
         file
     }

@@ -33,8 +33,8 @@ impl Analysis for Survey {
         Survey { options }
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-        summarise(view, others)
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> FileSurvey {
@@ -47,11 +47,13 @@ impl Analysis for Survey {
     /// configuration that contains it.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> FileSurvey) -> FileSurvey {
         let mut merged = analyse(view);
-        let place = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);
-        for further in view.configurations()[1..].iter().map(analyse) {
-            let known: FxHashSet<_> = merged.assignments.iter().map(place).collect();
-            merged.assignments.extend(further.assignments.into_iter().filter(|new| !known.contains(&place(new))));
-            merged.sizes = merged.sizes.with_configuration(further.sizes);
+        let location_of = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);
+        for configuration in view.configurations()[1..].iter().map(analyse) {
+            let known_locations: FxHashSet<_> = merged.assignments.iter().map(location_of).collect();
+            merged.assignments.extend(
+                configuration.assignments.into_iter().filter(|new| !known_locations.contains(&location_of(new))),
+            );
+            merged.sizes = merged.sizes.with_configuration(configuration.sizes);
         }
         merged.sizes.statements = view.statement_count() as u64;
         merged

@@ -183,8 +183,8 @@ impl Category {
 
     /// Tests the paper's hypothesis 4: both sides have neighbourhood indices, and their induction variables agree.
     pub fn is_stencil(&self) -> bool {
-        let agree = self.relation.is_some_and(|relation| relation != Relation::Inconsistent);
-        self.left.is_neighbourhood() && self.right.is_neighbourhood() && agree
+        let is_consistent = self.relation.is_some_and(|relation| relation != Relation::Inconsistent);
+        self.left.is_neighbourhood() && self.right.is_neighbourhood() && is_consistent
     }
 
     /// Tests the paper's hypothesis 5: the offsets are constant, and no element is read twice.

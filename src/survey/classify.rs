@@ -71,9 +71,9 @@ pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_arra
     }
     let is_related = category.relation.is_some_and(|relation| relation != Relation::Inconsistent);
     let shifts = if is_related { shifts_of(left).unwrap_or_default() } else { BTreeMap::new() };
-    let written = points(reads, &BTreeMap::new());
+    let unshifted_points = points(reads, &BTreeMap::new());
     let relative = points(reads, &shifts);
-    category.relativised = relative != written;
+    category.relativised = relative != unshifted_points;
     category.contiguity = Some(match scans {
         Some(_) => pattern::contiguity(&relative),
         // Reads along different variables are never adjacent.
@@ -101,16 +101,16 @@ struct Forms {
 
 impl Forms {
     fn new<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> Self {
-        let mut found = Forms { neighbour: false, affine: false, absolute: false, other: false };
+        let mut forms = Forms { neighbour: false, affine: false, absolute: false, other: false };
         for index in indices {
             match index {
-                IndexForm::Neighbour(..) => found.neighbour = true,
-                IndexForm::Affine(..) => found.affine = true,
-                IndexForm::Absolute(_) => found.absolute = true,
-                IndexForm::Other(_) => found.other = true,
+                IndexForm::Neighbour(..) => forms.neighbour = true,
+                IndexForm::Affine(..) => forms.affine = true,
+                IndexForm::Absolute(_) => forms.absolute = true,
+                IndexForm::Other(_) => forms.other = true,
             }
         }
-        found
+        forms
     }
 }
 
@@ -132,9 +132,9 @@ fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
         if read.indices.len() != scans.len() {
             return None;
         }
-        for (known, index) in scans.iter_mut().zip(&read.indices) {
+        for (dimension_scan, index) in scans.iter_mut().zip(&read.indices) {
             if let Some((scan, _)) = scan(index)
-                && *known.get_or_insert(scan) != scan
+                && *dimension_scan.get_or_insert(scan) != scan
             {
                 return None;
             }
@@ -146,13 +146,14 @@ fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
 /// Compares the loop variables on the left side of an assignment with `right`, the loop variables of an array's reads.
 fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
     let (Some(right), Some(_)) = (right, shifts_of(left)) else { return Relation::Inconsistent };
-    let placed = |scans: &mut dyn Iterator<Item = Option<Scan>>| -> BTreeSet<(usize, Scan)> {
+    let with_dimensions = |scans: &mut dyn Iterator<Item = Option<Scan>>| -> BTreeSet<(usize, Scan)> {
         scans.enumerate().filter_map(|(dimension, scan)| Some((dimension, scan?))).collect()
     };
-    let on_left = placed(&mut left.iter().map(|index| scan(index).map(|(scan, _)| scan)));
-    let on_right = placed(&mut right.iter().copied());
-    let alone = |placed: &BTreeSet<(usize, Scan)>| placed.iter().map(|&(_, scan)| scan).collect::<BTreeSet<Scan>>();
-    let (left, right) = (alone(&on_left), alone(&on_right));
+    let on_left = with_dimensions(&mut left.iter().map(|index| scan(index).map(|(scan, _)| scan)));
+    let on_right = with_dimensions(&mut right.iter().copied());
+    let without_dimensions =
+        |scans: &BTreeSet<(usize, Scan)>| scans.iter().map(|&(_, scan)| scan).collect::<BTreeSet<Scan>>();
+    let (left, right) = (without_dimensions(&on_left), without_dimensions(&on_right));
     match (left.is_subset(&right), left.is_superset(&right)) {
         (true, true) if on_left == on_right => Relation::Direct,
         (true, true) => Relation::Permutation,
@@ -185,9 +186,9 @@ fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<Offset
 
 /// Returns whether two separate references have the same subscripts.
 fn is_repeated(reads: &[FormedRead]) -> bool {
-    let mut written: BTreeMap<&[IndexForm], (u32, u32, u32)> = BTreeMap::new();
+    let mut first_locations: BTreeMap<&[IndexForm], (u32, u32, u32)> = BTreeMap::new();
     reads.iter().any(|read| {
-        let place = (read.span.start, read.span.end, read.ordinal);
-        *written.entry(&read.indices).or_insert(place) != place
+        let location = (read.span.start, read.span.end, read.ordinal);
+        *first_locations.entry(&read.indices).or_insert(location) != location
     })
 }

@@ -117,10 +117,10 @@ fn normalized<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
     shares(histogram, histogram.values().sum())
 }
 
-/// Converts counts to fractions of `whole`, in units of `1 / ALL_SHARES`. Running sums are rounded instead of single
+/// Converts counts to fractions of `total`, in units of `1 / ALL_SHARES`. Running sums are rounded instead of single
 /// counts, so that the fractions add up exactly.
-fn shares<K: Ord + Clone>(histogram: &Histogram<K>, whole: u64) -> Histogram<K> {
-    let share = |count: u64| (u128::from(count) * u128::from(ALL_SHARES)).checked_div(u128::from(whole)).unwrap_or(0);
+fn shares<K: Ord + Clone>(histogram: &Histogram<K>, total: u64) -> Histogram<K> {
+    let share = |count: u64| (u128::from(count) * u128::from(ALL_SHARES)).checked_div(u128::from(total)).unwrap_or(0);
     let mut sum = 0;
     let mut next = |count: u64| {
         let before = share(sum);
@@ -130,10 +130,10 @@ fn shares<K: Ord + Clone>(histogram: &Histogram<K>, whole: u64) -> Histogram<K> 
     histogram.iter().map(|(key, &count)| (key.clone(), next(count))).collect()
 }
 
-fn add<K: Ord + Clone>(sum: &mut Histogram<K>, other: &Histogram<K>) {
-    for (key, count) in other {
-        let known = sum.entry(key.clone()).or_default();
-        *known = known.saturating_add(*count);
+fn add<K: Ord + Clone>(sum: &mut Histogram<K>, addend: &Histogram<K>) {
+    for (key, count) in addend {
+        let total = sum.entry(key.clone()).or_default();
+        *total = total.saturating_add(*count);
     }
 }
 
@@ -190,12 +190,12 @@ mod pairs {
         K: Deserialize<'de> + Ord,
         D: Deserializer<'de>,
     {
-        let mut found = Histogram::new();
+        let mut histogram = Histogram::new();
         for (key, count) in Vec::<(K, u64)>::deserialize(deserializer)? {
-            if found.insert(key, count).is_some() {
+            if histogram.insert(key, count).is_some() {
                 return Err(D::Error::custom("a table of counts has a duplicate key"));
             }
         }
-        Ok(found)
+        Ok(histogram)
     }
 }

@@ -87,14 +87,19 @@ pub struct ArrayRow {
 
 /// Classifies the computations of one file. `paper` is whether the computations were found as in the paper and CamFort.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[FormedComputation], paper: bool) -> FileSurvey {
-    let places = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
+    let insertion_points = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
     FileSurvey {
         sizes: Sizes::of_file(bytes, tree),
-        assignments: computations.iter().map(|formed| assignment(tree, formed, &places, paper)).collect(),
+        assignments: computations.iter().map(|formed| assignment(tree, formed, &insertion_points, paper)).collect(),
     }
 }
 
-fn assignment(tree: &Tree, formed: &FormedComputation, places: &InsertionPoints<'_>, paper: bool) -> Assignment {
+fn assignment(
+    tree: &Tree,
+    formed: &FormedComputation,
+    insertion_points: &InsertionPoints<'_>,
+    paper: bool,
+) -> Assignment {
     let computation = &formed.computation;
     let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
     let arrays = computation.arrays.iter().zip(&formed.reads).map(|(array, reads)| {
@@ -102,7 +107,7 @@ fn assignment(tree: &Tree, formed: &FormedComputation, places: &InsertionPoints<
             Ok(access) => &access.spelling,
             Err(undescribed) => &undescribed.spelling,
         };
-        let obstacle = places.obstacle(computation, spelling);
+        let obstacle = insertion_points.obstacle(computation, spelling);
         let specifications = match (array, obstacle) {
             (Ok(access), None) => outcome::specifications(access, Language { paper, fixed: false }),
             _ => Vec::new(),

@@ -119,7 +119,7 @@ pub(super) fn specifications(access: &ArrayAccess, language: Language) -> Vec<Sp
 pub(super) fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
     match specifications {
         [] => SpecificationOutcome::Nothing(Reason::AbsoluteOnly),
-        [one] => match one.bound {
+        [specification] => match specification.bound {
             Bound::Exact => SpecificationOutcome::Exact,
             Bound::AtMost => SpecificationOutcome::AtMost,
             Bound::AtLeast => SpecificationOutcome::AtLeast,
@@ -140,9 +140,9 @@ struct Operators {
 
 impl Operators {
     fn of_region(region: &Region) -> Self {
-        let mut found = Operators::default();
-        found.add(region);
-        found
+        let mut operators = Operators::default();
+        operators.add(region);
+        operators
     }
 
     fn add(&mut self, region: &Region) {

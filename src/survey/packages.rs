@@ -43,7 +43,7 @@ pub struct Packages {
 /// instead. A file in `paths` belongs to the package of its directory. If directories are nested, a file belongs to the
 /// inner one.
 pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::Result<Packages> {
-    let mut found = Packages::default();
+    let mut packages = Packages::default();
     // The paths to search for each package.
     let mut roots: BTreeMap<PathBuf, Vec<PathBuf>> = BTreeMap::new();
     for path in paths {
@@ -61,46 +61,47 @@ pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::
         }
     }
     let names = names_of(roots.keys());
-    let inside = |outer: &PathBuf, inner: &PathBuf| inner != outer && inner.starts_with(outer);
+    let is_nested = |outer: &PathBuf, inner: &PathBuf| inner != outer && inner.starts_with(outer);
     for ((directory, searched), name) in roots.iter().zip(names) {
         let DiscoveredFiles { files, unreadable, .. } = discovery::find(searched, exclusions);
-        let inner: Vec<&PathBuf> = roots.keys().filter(|other| inside(directory, other)).collect();
-        let is_own = |file: &PathBuf| !inner.iter().any(|inner| file.starts_with(inner));
-        let files = files.into_iter().filter(is_own).collect();
-        found.all.push(Package { name, directory: directory.clone(), files });
-        found.unreadable.extend(unreadable);
+        let inner: Vec<&PathBuf> = roots.keys().filter(|root| is_nested(directory, root)).collect();
+        let is_in_package = |file: &PathBuf| !inner.iter().any(|inner| file.starts_with(inner));
+        let files = files.into_iter().filter(is_in_package).collect();
+        packages.all.push(Package { name, directory: directory.clone(), files });
+        packages.unreadable.extend(unreadable);
     }
-    found.all.sort_by(|left, right| left.name.cmp(&right.name));
-    Ok(found)
+    packages.all.sort_by(|left, right| left.name.cmp(&right.name));
+    Ok(packages)
 }
 
 /// Returns the directories in a directory, without hidden ones.
 fn directories_in(path: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let entries = fs::read_dir(path).with_context(|| format!("cannot read '{}'", path.display()))?;
-    let mut found = Vec::new();
+    let mut directories = Vec::new();
     for entry in entries {
         let entry = entry.with_context(|| format!("cannot read '{}'", path.display()))?;
         let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
         if !is_hidden && entry.path().is_dir() {
-            found.push(entry.path());
+            directories.push(entry.path());
         }
     }
-    Ok(found)
+    Ok(directories)
 }
 
 /// Returns the name of each directory, or its whole path if the name is ambiguous.
 fn names_of<'a>(directories: impl Iterator<Item = &'a PathBuf>) -> Vec<String> {
-    let own = |directory: &Path| {
+    let base_name = |directory: &Path| {
         let resolved = directory.canonicalize().or_else(|_| std::env::current_dir());
         let name = directory.file_name().map(ToOwned::to_owned);
         let name = name.or_else(|| resolved.ok()?.file_name().map(ToOwned::to_owned));
         name.map_or_else(|| directory.display().to_string(), |name| name.to_string_lossy().into_owned())
     };
-    let named: Vec<(&PathBuf, String)> = directories.map(|directory| (directory, own(directory))).collect();
-    let is_alone = |name: &String| named.iter().filter(|(_, other)| other == name).count() == 1;
+    let named_directories: Vec<(&PathBuf, String)> =
+        directories.map(|directory| (directory, base_name(directory))).collect();
+    let is_alone = |name: &String| named_directories.iter().filter(|(_, other_name)| other_name == name).count() == 1;
     let name = |(directory, name): &(&PathBuf, String)| match is_alone(name) {
         true => name.clone(),
         false => directory.display().to_string(),
     };
-    named.iter().map(name).collect()
+    named_directories.iter().map(name).collect()
 }

@@ -104,8 +104,8 @@ pub enum PartialError {
 }
 
 /// Serialises a header or record as one line of a partial result file.
-pub fn line<T: Serialize>(of: &T) -> String {
-    let text = serde_json::to_string(of);
+pub fn line<T: Serialize>(value: &T) -> String {
+    let text = serde_json::to_string(value);
     text.expect("records of texts and numbers can always be written") + "\n"
 }
 
@@ -187,8 +187,8 @@ impl PartialMerge {
     /// If the header differs from an earlier header.
     pub fn header(&mut self, header: &PartialHeader) -> Result<(), PartialError> {
         match &self.header {
-            Some(known) if known != header => {
-                Err(PartialError::OtherHeader(Box::new(header.clone()), Box::new(known.clone())))
+            Some(first_header) if first_header != header => {
+                Err(PartialError::OtherHeader(Box::new(header.clone()), Box::new(first_header.clone())))
             }
             _ => {
                 self.header = Some(header.clone());
@@ -204,7 +204,9 @@ impl PartialMerge {
     /// If the file was already added with different contents.
     pub fn add(&mut self, record: &FileCounts) -> Result<bool, PartialError> {
         match self.known.get(&record.file) {
-            Some(known) if *known != record.digest => return Err(PartialError::OtherText(record.file.clone())),
+            Some(known_digest) if *known_digest != record.digest => {
+                return Err(PartialError::OtherText(record.file.clone()));
+            }
             Some(_) => {
                 self.met_again += 1;
                 return Ok(false);

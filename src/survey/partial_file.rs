@@ -21,7 +21,7 @@ pub struct PartialFile {
 impl PartialFile {
     /// Opens or creates a partial result file, and removes a truncated last line.
     pub fn open(path: &Path, header: &PartialHeader) -> anyhow::Result<Self> {
-        let about = || format!("partial result '{}'", path.display());
+        let error_context = || format!("partial result '{}'", path.display());
         refuse_escaping_links(path).with_context(|| format!("cannot write '{}'", path.display()))?;
         if path.exists() {
             files::open(path).with_context(|| format!("cannot open '{}'", path.display()))?;
@@ -33,13 +33,13 @@ impl PartialFile {
         }
         let mut before = PartialMerge::default();
         before.header(header)?;
-        let whole = read(BufReader::new(&file), &mut before, |_, _| Ok(())).with_context(about)?;
-        if file.metadata()?.len() > whole {
-            file.set_len(whole).with_context(about)?;
+        let complete_length = read(BufReader::new(&file), &mut before, |_, _| Ok(())).with_context(error_context)?;
+        if file.metadata()?.len() > complete_length {
+            file.set_len(complete_length).with_context(error_context)?;
         }
         file.seek(SeekFrom::End(0))?;
-        if whole == 0 {
-            file.write_all(line(header).as_bytes()).with_context(about)?;
+        if complete_length == 0 {
+            file.write_all(line(header).as_bytes()).with_context(error_context)?;
         }
         Ok(PartialFile { path: path.to_path_buf(), file, before })
     }
@@ -48,21 +48,21 @@ impl PartialFile {
     /// different digest.
     pub fn is_done(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
         match self.before.known().get(file) {
-            Some(known) if *known != digest => Err(anyhow!(
+            Some(known_digest) if *known_digest != digest => Err(anyhow!(
                 "'{}' in package '{}' has changed since '{}' was written; start a new partial results file",
                 file.path,
                 file.package,
                 self.path.display()
             )),
-            known => Ok(known.is_some()),
+            known_digest => Ok(known_digest.is_some()),
         }
     }
 
     /// Appends the record of one source file.
     pub fn add(&mut self, record: &FileCounts) -> anyhow::Result<()> {
         // Write in one call, so that an interruption damages at most one line.
-        let written = self.file.write_all(line(record).as_bytes());
-        written.with_context(|| format!("'{}' could not be written", self.path.display()))
+        let result = self.file.write_all(line(record).as_bytes());
+        result.with_context(|| format!("'{}' could not be written", self.path.display()))
     }
 
     /// Flushes all records to the disk.
@@ -76,36 +76,36 @@ impl PartialFile {
 fn read(
     input: impl BufRead,
     merge: &mut PartialMerge,
-    mut with: impl FnMut(&PartialHeader, &FileCounts) -> anyhow::Result<()>,
+    mut on_record: impl FnMut(&PartialHeader, &FileCounts) -> anyhow::Result<()>,
 ) -> anyhow::Result<u64> {
     let Some(mut reader) = PartialReader::new(input)? else { return Ok(0) };
     merge.header(reader.header())?;
     while let Some(record) = reader.next_record()? {
         if merge.add(&record)? {
-            with(reader.header(), &record)?;
+            on_record(reader.header(), &record)?;
         }
     }
     Ok(reader.whole())
 }
 
-/// Merges partial results. If `into` is given, each distinct record is also written there.
+/// Merges partial results. If `output_path` is given, each distinct record is also written there.
 ///
 /// The returned messages name the partial result files that are incomplete.
-pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialMerge, Vec<String>)> {
+pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(PartialMerge, Vec<String>)> {
     let mut merged = PartialMerge::default();
     let mut notes = Vec::new();
-    let mut output = into.map(NewPartial::begin).transpose()?;
+    let mut output = output_path.map(NewPartial::begin).transpose()?;
     for path in paths {
-        let about = || format!("partial result '{}'", path.display());
+        let error_context = || format!("partial result '{}'", path.display());
         let file = refuse_escaping_links(path).and_then(|()| files::open(path));
         let file = file.with_context(|| format!("cannot open '{}'", path.display()))?;
         let add = |header: &PartialHeader, record: &FileCounts| {
             output.as_mut().map_or(Ok(()), |output| output.add(header, record))
         };
         let size = file.metadata()?.len();
-        match read(BufReader::new(file), &mut merged, add).with_context(about)? {
+        match read(BufReader::new(file), &mut merged, add).with_context(error_context)? {
             0 => notes.push(format!("'{}' contains no results yet", path.display())),
-            whole if whole < size => {
+            complete_length if complete_length < size => {
                 notes.push(format!(
                     "the last line of '{}' is truncated, so the result for one file is missing",
                     path.display()

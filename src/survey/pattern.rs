@@ -29,11 +29,12 @@ pub(super) fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
 
 fn is_connected(points: &BTreeSet<OffsetVector>) -> bool {
     let mut pending: BTreeSet<&OffsetVector> = points.iter().collect();
-    let mut reached: VecDeque<&OffsetVector> = pending.pop_first().into_iter().collect();
-    while let Some(point) = reached.pop_front() {
-        let (near, far) = pending.into_iter().partition(|other| are_neighbours(point, other));
-        pending = far;
-        reached.extend::<BTreeSet<&OffsetVector>>(near);
+    let mut frontier: VecDeque<&OffsetVector> = pending.pop_first().into_iter().collect();
+    while let Some(point) = frontier.pop_front() {
+        let (neighbours, remaining_points) =
+            pending.into_iter().partition(|candidate| are_neighbours(point, candidate));
+        pending = remaining_points;
+        frontier.extend::<BTreeSet<&OffsetVector>>(neighbours);
     }
     pending.is_empty()
 }
@@ -41,11 +42,11 @@ fn is_connected(points: &BTreeSet<OffsetVector>) -> bool {
 /// Returns whether two offset vectors are at most one step apart. An unconstrained component is at distance 0 from any
 /// other component.
 fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
-    let apart = |(left, right): (&Option<i64>, &Option<i64>)| match (left, right) {
+    let distance = |(left, right): (&Option<i64>, &Option<i64>)| match (left, right) {
         (Some(left), Some(right)) => left.abs_diff(*right),
         _ => 0,
     };
-    left.len() == right.len() && left.iter().zip(right).map(apart).fold(0, u64::saturating_add) <= 1
+    left.len() == right.len() && left.iter().zip(right).map(distance).fold(0, u64::saturating_add) <= 1
 }
 
 /// Classifies a stencil by the position of its offset vector that is nearest to the origin.
@@ -65,8 +66,8 @@ pub(super) fn text(points: &BTreeSet<OffsetVector>) -> String {
         return format!("more than {MAX_POINTS} points in {rank}D");
     }
     let component = |component: &Option<i64>| component.map_or("*".to_owned(), |offset| offset.to_string());
-    let one = |point: &OffsetVector| format!("({})", point.iter().map(component).collect::<Vec<_>>().join(","));
-    points.iter().map(one).collect::<Vec<_>>().join(" ")
+    let point_text = |point: &OffsetVector| format!("({})", point.iter().map(component).collect::<Vec<_>>().join(","));
+    points.iter().map(point_text).collect::<Vec<_>>().join(" ")
 }
 
 /// Parses a stencil's list of offsets, such as `(-1,0) (0,*) (1,0)`. Returns `None` if the text is invalid, or if it
@@ -76,10 +77,10 @@ pub fn points(text: &str) -> Option<BTreeSet<OffsetVector>> {
         "*" => Some(None),
         _ => text.parse().ok().map(Some),
     };
-    let one = |text: &str| -> Option<OffsetVector> {
+    let parse_point = |text: &str| -> Option<OffsetVector> {
         text.strip_prefix('(')?.strip_suffix(')')?.split(',').map(component).collect()
     };
-    text.split(' ').map(one).collect()
+    text.split(' ').map(parse_point).collect()
 }
 
 #[cfg(test)]
@@ -133,7 +134,7 @@ mod tests {
         let pattern = BTreeSet::from([vec![Some(-1), None], vec![Some(0), Some(12)]]);
         assert_eq!(text(&pattern), "(-1,*) (0,12)");
         assert_eq!(points(&text(&pattern)), Some(pattern));
-        let many: BTreeSet<OffsetVector> = (0..200).map(|offset| vec![Some(offset)]).collect();
-        assert_eq!(points(&text(&many)), None);
+        let large_pattern: BTreeSet<OffsetVector> = (0..200).map(|offset| vec![Some(offset)]).collect();
+        assert_eq!(points(&text(&large_pattern)), None);
     }
 }

@@ -79,15 +79,16 @@ impl FirstOccurrences {
         let package = self.packages.entry(file.package.clone()).or_default();
         for assignment in &survey.assignments {
             for array in &assignment.arrays {
-                let alone = Assignment { arrays: vec![array.clone()], unit: assignment.unit.clone(), ..*assignment };
+                let single_array_assignment =
+                    Assignment { arrays: vec![array.clone()], unit: assignment.unit.clone(), ..*assignment };
                 let arrays = assignment.arrays.len() as u32;
-                let place = Occurrence { file: file.clone(), assignment: alone, arrays };
-                for class in place.classes() {
-                    let kept = package.entry(class).or_default();
-                    let at = kept.partition_point(|other| other.order() <= place.order());
-                    if at < KEPT {
-                        kept.insert(at, place.clone());
-                        kept.truncate(KEPT);
+                let occurrence = Occurrence { file: file.clone(), assignment: single_array_assignment, arrays };
+                for class in occurrence.classes() {
+                    let samples = package.entry(class).or_default();
+                    let position = samples.partition_point(|sample| sample.order() <= occurrence.order());
+                    if position < KEPT {
+                        samples.insert(position, occurrence.clone());
+                        samples.truncate(KEPT);
                     }
                 }
             }
@@ -96,10 +97,11 @@ impl FirstOccurrences {
 
     /// Returns each sample computation once, sorted by source location.
     pub fn all(&self) -> Vec<&Occurrence> {
-        let mut known = BTreeSet::new();
-        let places = self.packages.values().flat_map(BTreeMap::values).flatten();
-        let mut all: Vec<&Occurrence> = places.filter(|place| known.insert(place.order())).collect();
-        all.sort_by_key(|place| place.order());
-        all
+        let mut seen_locations = BTreeSet::new();
+        let occurrences = self.packages.values().flat_map(BTreeMap::values).flatten();
+        let mut samples: Vec<&Occurrence> =
+            occurrences.filter(|occurrence| seen_locations.insert(occurrence.order())).collect();
+        samples.sort_by_key(|occurrence| occurrence.order());
+        samples
     }
 }

@@ -130,8 +130,8 @@ mod tests {
     use super::*;
 
     fn physical(text: &str, form: SourceForm) -> (usize, usize) {
-        let all: Vec<&[u8]> = lines(text.as_bytes()).collect();
-        (all.len(), all.iter().filter(|line| !is_blank_or_comment(line, form)).count())
+        let physical_lines: Vec<&[u8]> = lines(text.as_bytes()).collect();
+        (physical_lines.len(), physical_lines.iter().filter(|line| !is_blank_or_comment(line, form)).count())
     }
 
     #[test]

@@ -11,8 +11,8 @@ use super::{
     Reuse, RightClass, Sizes, SpecificationClass, SpecificationOutcome, Study,
 };
 
-fn one_of<T: Copy + std::fmt::Debug + 'static>(all: &'static [T]) -> impl Strategy<Value = T> {
-    select(all)
+fn one_of<T: Copy + std::fmt::Debug + 'static>(values: &'static [T]) -> impl Strategy<Value = T> {
+    select(values)
 }
 
 prop_compose! {
@@ -107,11 +107,11 @@ fn sum(left: &Study, right: &Study) -> Study {
 /// Tests that a package with one computation has the same weight in the mean as a package with many.
 #[test]
 fn the_mean_weighs_packages_alike() {
-    let one = |left, count| Counts { categories: [(of_left(left), count)].into(), ..Counts::default() };
+    let counts_with = |left, count| Counts { categories: [(of_left(left), count)].into(), ..Counts::default() };
     let mut study = Study::default();
-    study.add("small", &one(LeftClass::Variable, 1));
-    study.add("large", &one(LeftClass::Absolute, 999));
-    study.add("large", &one(LeftClass::Variable, 2));
+    study.add("small", &counts_with(LeftClass::Variable, 1));
+    study.add("large", &counts_with(LeftClass::Absolute, 999));
+    study.add("large", &counts_with(LeftClass::Variable, 2));
     study.add("empty", &Counts::default());
     let mean = study.mean();
     let share = mean.categories[&of_left(LeftClass::Variable)] as f64 / mean.computations() as f64;
@@ -139,30 +139,30 @@ proptest! {
     fn any_partition_gives_the_whole(
         records in records(), parts in prop::collection::vec(0..3_usize, 8), swap in any::<bool>(),
     ) {
-        let part = |wanted: usize| -> Study {
-            let chosen = records.iter().zip(&parts).filter(|&(_, &part)| part == wanted);
+        let part = |part_number: usize| -> Study {
+            let chosen = records.iter().zip(&parts).filter(|&(_, &part)| part == part_number);
             study(&chosen.map(|(record, _)| record.clone()).collect::<Vec<_>>())
         };
         let (first, second, third) = (part(0), part(1), part(2));
-        let whole = study(&records);
-        prop_assert_eq!(&sum(&sum(&first, &second), &third), &whole);
-        prop_assert_eq!(&sum(&first, &sum(&second, &third)), &whole);
+        let whole_study = study(&records);
+        prop_assert_eq!(&sum(&sum(&first, &second), &third), &whole_study);
+        prop_assert_eq!(&sum(&first, &sum(&second, &third)), &whole_study);
         prop_assert_eq!(&sum(&first, &second), &sum(&second, &first));
         prop_assert_eq!(&sum(&first, &Study::default()), &first);
         let (left, right) = if swap { (&third, &first) } else { (&first, &third) };
-        prop_assert_eq!(&sum(&sum(left, &second), right), &whole);
+        prop_assert_eq!(&sum(&sum(left, &second), right), &whole_study);
         // The sum over packages is the same, too.
         let mut total = Counts::default();
         records.iter().for_each(|record| total.add(&record.counts));
-        prop_assert_eq!(whole.total(), total);
+        prop_assert_eq!(whole_study.total(), total);
     }
 
     /// Duplicate files do not change the result of a merge.
     #[test]
-    fn files_that_are_met_again_change_nothing(records in records(), again in any::<prop::sample::Index>()) {
+    fn files_that_are_met_again_change_nothing(records in records(), duplicate in any::<prop::sample::Index>()) {
         let mut doubled = records.clone();
         if !records.is_empty() {
-            doubled.push(records[again.index(records.len())].clone());
+            doubled.push(records[duplicate.index(records.len())].clone());
         }
         prop_assert_eq!(study(&doubled), study(&records));
     }
@@ -184,17 +184,17 @@ proptest! {
 
     /// The rows of every table add up to its total.
     #[test]
-    fn rows_add_up(records in records(), some in subsequence((0..8_usize).collect::<Vec<_>>(), 0..8)) {
+    fn rows_add_up(records in records(), record_numbers in subsequence((0..8_usize).collect::<Vec<_>>(), 0..8)) {
         let mut counts = Counts::default();
-        let chosen = some.into_iter().filter_map(|number| records.get(number));
+        let chosen = record_numbers.into_iter().filter_map(|number| records.get(number));
         chosen.for_each(|record| counts.add(&record.counts));
         for table in crate::render::tables::StudyTables::new(&counts).tables {
-            let whole = match table.whole.name() {
+            let expected_total = match table.whole.name() {
                 "computations" => counts.computations(),
                 "assignments" => counts.assignments,
                 _ => counts.specifications.values().sum(),
             };
-            prop_assert_eq!(table.total, whole, "{}", table.id);
+            prop_assert_eq!(table.total, expected_total, "{}", table.id);
         }
     }
 }

@@ -125,7 +125,7 @@ impl FormatParser<'_> {
             self.accept(b'+');
         }
         let count = self.number();
-        let once = |edit| Some(FormatItem { repeat: Some(1), edit });
+        let single_item = |edit| Some(FormatItem { repeat: Some(1), edit });
         let letter = self.peek()?;
         if letter == b'(' {
             return self.nested(Some(count.unwrap_or(1)), depth);
@@ -135,15 +135,15 @@ impl FormatParser<'_> {
         match letter {
             b'p' => {
                 let scale = i32::try_from(count?).ok()?;
-                once(EditDescriptor::Scale(if is_negative { -scale } else { scale }))
+                single_item(EditDescriptor::Scale(if is_negative { -scale } else { scale }))
             }
-            b'x' => once(EditDescriptor::Right(count.unwrap_or(1))),
+            b'x' => single_item(EditDescriptor::Right(count.unwrap_or(1))),
             b'/' => repeated(EditDescriptor::NextRecord),
-            b':' => once(EditDescriptor::Colon),
+            b':' => single_item(EditDescriptor::Colon),
             b'\'' | b'"' => self.text(letter),
             b'h' => {
                 self.at += count? as usize;
-                once(EditDescriptor::Text)
+                single_item(EditDescriptor::Text)
             }
             b't' => match self.peek() {
                 Some(b'l') => self.column(EditDescriptor::Left),
@@ -155,23 +155,23 @@ impl FormatParser<'_> {
             },
             b's' => {
                 let _ = self.accept(b'p') || self.accept(b's') || self.accept(b'u');
-                once(EditDescriptor::Ignored)
+                single_item(EditDescriptor::Ignored)
             }
             b'r' => {
                 self.peek()?;
                 self.at += 1;
-                once(EditDescriptor::Ignored)
+                single_item(EditDescriptor::Ignored)
             }
-            b'$' | b'\\' => once(EditDescriptor::Ignored),
+            b'$' | b'\\' => single_item(EditDescriptor::Ignored),
             b'b' if matches!(self.peek(), Some(b'n' | b'z')) => {
                 let is_zero = self.peek() == Some(b'z');
                 self.at += 1;
-                once(EditDescriptor::BlankZero(is_zero))
+                single_item(EditDescriptor::BlankZero(is_zero))
             }
             b'd' if matches!(self.peek(), Some(b'c' | b'p')) => {
                 let is_comma = self.peek() == Some(b'c');
                 self.at += 1;
-                once(EditDescriptor::DecimalComma(is_comma))
+                single_item(EditDescriptor::DecimalComma(is_comma))
             }
             b'i' | b'b' | b'o' | b'z' | b'f' | b'e' | b'd' | b'g' | b'l' | b'a' => {
                 repeated(EditDescriptor::Data(self.data(letter)?))

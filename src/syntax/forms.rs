@@ -142,20 +142,20 @@ impl Shifted {
     /// Splits an expression into its base and its constant offset: `nz` and -1 for `nz - 1`.
     pub fn new(expression: &Expression) -> Self {
         let mut offset = 0_i64;
-        let mut others = terms(expression);
-        others.retain(|&mut (is_subtracted, term)| {
+        let mut remaining_terms = terms(expression);
+        remaining_terms.retain(|&mut (is_subtracted, term)| {
             let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), .. }) = term.kind else {
                 return true;
             };
             offset = if is_subtracted { offset.saturating_sub(value) } else { offset.saturating_add(value) };
             false
         });
-        match others[..] {
+        match remaining_terms[..] {
             [] => Shifted::literal(offset),
             [(false, term)] => Shifted { base: Some(form(term)), name: as_name(term), offset },
             _ => {
                 let mut hasher = FxHasher::default();
-                others.iter().for_each(|&(is_subtracted, term)| (is_subtracted, form(term)).hash(&mut hasher));
+                remaining_terms.iter().for_each(|&(is_subtracted, term)| (is_subtracted, form(term)).hash(&mut hasher));
                 Shifted { base: Some(ExpressionForm(hasher.finish())), name: None, offset }
             }
         }

@@ -41,7 +41,7 @@ impl Environment {
             .filter_map(|argument| argument["name"].as_str())
             .collect();
         // cases.json does not give the types of module and namelist variables.
-        let reals = single.iter().chain(&["dt", "dx", "u", "nu"]).map(|name| (*name).to_owned()).collect();
+        let real_names = single.iter().chain(&["dt", "dx", "u", "nu"]).map(|name| (*name).to_owned()).collect();
         for group in entry["namelists"].as_array().into_iter().flatten() {
             for variable in group["variables"].as_array().unwrap() {
                 let default = datum(&variable["default"], true);
@@ -52,13 +52,13 @@ impl Environment {
                 values.insert(variable["name"].as_str().unwrap().to_owned(), value);
             }
         }
-        let given = |part: &str| valuation[part].as_object().cloned().unwrap_or_default();
-        for (name, value) in given("args").into_iter().chain(given("host")) {
+        let section = |part: &str| valuation[part].as_object().cloned().unwrap_or_default();
+        for (name, value) in section("args").into_iter().chain(section("host")) {
             let is_single = single.contains(&name.as_str());
             add(&mut values, &name, &value, is_single);
         }
         for (name, value) in
-            given("namelists").values().flat_map(|group| group.as_object().cloned().unwrap_or_default())
+            section("namelists").values().flat_map(|group| group.as_object().cloned().unwrap_or_default())
         {
             let value = datum(&value, true);
             let value = match (values.get(&name), value) {
@@ -71,7 +71,7 @@ impl Environment {
             };
             values.insert(name, value);
         }
-        Environment { values, reals }
+        Environment { values, reals: real_names }
     }
 }
 
@@ -125,48 +125,53 @@ pub fn holds(condition: &Value, environment: &Environment) -> Truth {
 type Counters = Vec<(String, i64)>;
 
 fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) -> Option<Datum> {
-    let mut go = |part: &Value| evaluate(part, environment, counters);
+    let mut value_of = |part: &Value| evaluate(part, environment, counters);
     let parts = |name: &str| node[name].as_array().cloned().unwrap_or_default();
     match node["kind"].as_str().unwrap() {
         "constant" => Some(datum(&node["value"], false)),
         "variable" => environment.values.get(node["text"].as_str().unwrap()).cloned(),
         "counter" => {
             let name = node["name"].as_str().unwrap();
-            counters.iter().rev().find(|(other, _)| other == name).map(|(_, value)| Datum::Number(*value as f64))
+            counters
+                .iter()
+                .rev()
+                .find(|(counter_name, _)| counter_name == name)
+                .map(|(_, value)| Datum::Number(*value as f64))
         }
         "array" => {
-            let elements: Vec<Datum> = parts("parts").iter().map(go).collect::<Option<_>>()?;
+            let elements: Vec<Datum> = parts("parts").iter().map(value_of).collect::<Option<_>>()?;
             Some(Datum::Array(vec![elements.len()], elements))
         }
         "element" => {
-            let of = go(&node["of"])?;
+            let array = value_of(&node["of"])?;
             let subscripts = parts("subscripts");
-            element(&of, &subscripts, environment, counters)
+            element(&array, &subscripts, environment, counters)
         }
         "substring" => {
-            let text = text(&go(&node["of"])?).to_owned();
-            let (first, last) = (bound(&node["first"], 1, &mut go)?, bound(&node["last"], text.len(), &mut go)?);
+            let text = text(&value_of(&node["of"])?).to_owned();
+            let (first, last) =
+                (bound(&node["first"], 1, &mut value_of)?, bound(&node["last"], text.len(), &mut value_of)?);
             // Strings are stored without trailing blanks.
-            let character = |at| text.as_bytes().get(at as usize - 1).map_or(' ', |byte| char::from(*byte));
+            let character = |position| text.as_bytes().get(position as usize - 1).map_or(' ', |byte| char::from(*byte));
             Some(Datum::Text((first.max(1)..=last).map(character).collect()))
         }
         "call" => call(node, environment, counters),
         "operation" => {
-            let operands: Vec<Datum> = parts("operands").iter().map(go).collect::<Option<_>>()?;
+            let operands: Vec<Datum> = parts("operands").iter().map(value_of).collect::<Option<_>>()?;
             let operator = node["operator"].as_str().unwrap();
             let is_quotient = operator == "/" && parts("operands").iter().all(|part| is_integer(part, environment));
             match operands.as_slice() {
-                [one, other] if operator == "//" => Some(Datum::Text(format!("{}{}", text(one), text(other)))),
-                [one] => each(one, one, &|one, _| Datum::Number(-number(one))),
-                [one, other] => each(one, other, &|one, other| {
-                    let (one, other) = (number(one), number(other));
+                [left, right] if operator == "//" => Some(Datum::Text(format!("{}{}", text(left), text(right)))),
+                [operand] => each(operand, operand, &|element, _| Datum::Number(-number(element))),
+                [left, right] => each(left, right, &|left, right| {
+                    let (left, right) = (number(left), number(right));
                     Datum::Number(match operator {
-                        "+" => one + other,
-                        "-" => one - other,
-                        "*" => one * other,
-                        "/" if is_quotient => (one / other).trunc(),
-                        "/" => one / other,
-                        "**" => one.powf(other),
+                        "+" => left + right,
+                        "-" => left - right,
+                        "*" => left * right,
+                        "/" if is_quotient => (left / right).trunc(),
+                        "/" => left / right,
+                        "**" => left.powf(right),
                         _ => panic!("{operator}"),
                     })
                 }),
@@ -174,55 +179,57 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
             }
         }
         "comparison" => {
-            let (left, right) = (go(&node["left"])?, go(&node["right"])?);
+            let (left, right) = (value_of(&node["left"])?, value_of(&node["right"])?);
             let relation = node["relation"].as_str().unwrap();
             let is_negated = node["isNegated"] == true;
             each(&left, &right, &|left, right| Datum::Logical(compare(relation, left, right) != is_negated))
         }
         "not" => {
-            let of = go(&node["of"])?;
-            each(&of, &of, &|of, _| Datum::Logical(!truth(of)))
+            let operand = value_of(&node["of"])?;
+            each(&operand, &operand, &|element, _| Datum::Logical(!truth(element)))
         }
         "all" | "any" => {
-            let decides = node["kind"] == "any";
+            let deciding_value = node["kind"] == "any";
             let mut is_known = true;
-            let mut made: Option<Datum> = None;
+            let mut result: Option<Datum> = None;
             for part in parts("parts") {
-                match go(&part) {
-                    Some(Datum::Logical(value)) if value == decides => return Some(Datum::Logical(decides)),
+                match value_of(&part) {
+                    Some(Datum::Logical(value)) if value == deciding_value => {
+                        return Some(Datum::Logical(deciding_value));
+                    }
                     Some(Datum::Logical(_)) => {}
                     Some(array) => {
-                        let both = |one: &Datum, other: &Datum| {
-                            let (one, other) = (truth(one), truth(other));
-                            Datum::Logical(if decides { one || other } else { one && other })
+                        let combine = |left: &Datum, right: &Datum| {
+                            let (left, right) = (truth(left), truth(right));
+                            Datum::Logical(if deciding_value { left || right } else { left && right })
                         };
-                        made = Some(match made {
-                            Some(made) => each(&made, &array, &both)?,
+                        result = Some(match result {
+                            Some(partial_result) => each(&partial_result, &array, &combine)?,
                             None => array,
                         });
                     }
                     None => is_known = false,
                 }
             }
-            is_known.then(|| made.unwrap_or(Datum::Logical(!decides)))
+            is_known.then(|| result.unwrap_or(Datum::Logical(!deciding_value)))
         }
         "equivalent" => {
-            let (left, right) = (go(&node["left"])?, go(&node["right"])?);
+            let (left, right) = (value_of(&node["left"])?, value_of(&node["right"])?);
             Some(Datum::Logical(truth(&left) == truth(&right)))
         }
         "forAll" => {
             let bound = |datum: Option<Datum>| datum.map(|datum| number(&datum) as i64);
-            let (first, last) = (bound(go(&node["first"]))?, bound(go(&node["last"]))?);
-            let step = bound(go(&node["step"]))?;
-            let mut at = first;
-            while if step > 0 { at <= last } else { at >= last } {
-                counters.push((node["counter"].as_str().unwrap().to_owned(), at));
-                let holds = evaluate(&node["body"], environment, counters);
+            let (first, last) = (bound(value_of(&node["first"]))?, bound(value_of(&node["last"]))?);
+            let step = bound(value_of(&node["step"]))?;
+            let mut counter = first;
+            while if step > 0 { counter <= last } else { counter >= last } {
+                counters.push((node["counter"].as_str().unwrap().to_owned(), counter));
+                let body_value = evaluate(&node["body"], environment, counters);
                 counters.pop();
-                if !truth(&holds?) {
+                if !truth(&body_value?) {
                     return Some(Datum::Logical(false));
                 }
-                at += step;
+                counter += step;
             }
             Some(Datum::Logical(true))
         }
@@ -232,54 +239,56 @@ fn evaluate(node: &Value, environment: &Environment, counters: &mut Counters) ->
 
 /// Returns whether an expression is known to be an integer.
 fn is_integer(node: &Value, environment: &Environment) -> bool {
-    let all = |parts: &str| node[parts].as_array().unwrap().iter().all(|part| is_integer(part, environment));
+    let are_all_integers =
+        |parts: &str| node[parts].as_array().unwrap().iter().all(|part| is_integer(part, environment));
     match node["kind"].as_str().unwrap() {
         "constant" => node["value"].is_i64(),
-        "operation" => all("operands"),
+        "operation" => are_all_integers("operands"),
         "element" => is_integer(&node["of"], environment),
         "call" => match node["name"].as_str().unwrap() {
             "real" | "dble" => false,
-            "abs" | "min" | "max" | "mod" | "minval" | "maxval" => all("arguments"),
+            "abs" | "min" | "max" | "mod" | "minval" | "maxval" => are_all_integers("arguments"),
             _ => true,
         },
         _ => node["text"].as_str().is_none_or(|name| !environment.reals.iter().any(|real| real == name)),
     }
 }
 
-fn number(of: &Datum) -> f64 {
-    match of {
+fn number(datum: &Datum) -> f64 {
+    match datum {
         Datum::Number(value) => *value,
-        other => panic!("{other:?} is no number"),
+        unexpected => panic!("{unexpected:?} is no number"),
     }
 }
 
-fn text(of: &Datum) -> &str {
-    match of {
+fn text(datum: &Datum) -> &str {
+    match datum {
         Datum::Text(value) => value,
-        other => panic!("{other:?} is no text"),
+        unexpected => panic!("{unexpected:?} is no text"),
     }
 }
 
-fn truth(of: &Datum) -> bool {
-    match of {
+fn truth(datum: &Datum) -> bool {
+    match datum {
         Datum::Logical(value) => *value,
-        other => panic!("{other:?} is no truth value"),
+        unexpected => panic!("{unexpected:?} is no truth value"),
     }
 }
 
 /// Applies an operation element by element.
-fn each(one: &Datum, other: &Datum, apply: &dyn Fn(&Datum, &Datum) -> Datum) -> Option<Datum> {
-    Some(match (one, other) {
-        (Datum::Array(extents, ones), Datum::Array(_, others)) => {
-            Datum::Array(extents.clone(), ones.iter().zip(others).map(|(one, other)| apply(one, other)).collect())
+fn each(left: &Datum, right: &Datum, apply: &dyn Fn(&Datum, &Datum) -> Datum) -> Option<Datum> {
+    Some(match (left, right) {
+        (Datum::Array(extents, left_elements), Datum::Array(_, right_elements)) => Datum::Array(
+            extents.clone(),
+            left_elements.iter().zip(right_elements).map(|(left, right)| apply(left, right)).collect(),
+        ),
+        (Datum::Array(extents, left_elements), right) => {
+            Datum::Array(extents.clone(), left_elements.iter().map(|left| apply(left, right)).collect())
         }
-        (Datum::Array(extents, ones), other) => {
-            Datum::Array(extents.clone(), ones.iter().map(|one| apply(one, other)).collect())
+        (left, Datum::Array(extents, right_elements)) => {
+            Datum::Array(extents.clone(), right_elements.iter().map(|right| apply(left, right)).collect())
         }
-        (one, Datum::Array(extents, others)) => {
-            Datum::Array(extents.clone(), others.iter().map(|other| apply(one, other)).collect())
-        }
-        (one, other) => apply(one, other),
+        (left, right) => apply(left, right),
     })
 }
 
@@ -300,35 +309,35 @@ fn compare(relation: &str, left: &Datum, right: &Datum) -> bool {
 }
 
 /// Evaluates an optional bound.
-fn bound(part: &Value, default: usize, go: &mut dyn FnMut(&Value) -> Option<Datum>) -> Option<i64> {
-    if part.is_null() { Some(default as i64) } else { go(part).map(|datum| number(&datum) as i64) }
+fn bound(part: &Value, default: usize, value_of: &mut dyn FnMut(&Value) -> Option<Datum>) -> Option<i64> {
+    if part.is_null() { Some(default as i64) } else { value_of(part).map(|datum| number(&datum) as i64) }
 }
 
 /// Returns an element or a section. Subscripts start at 1.
-fn element(of: &Datum, subscripts: &[Value], environment: &Environment, counters: &mut Counters) -> Option<Datum> {
-    let Datum::Array(extents, elements) = of else { panic!("{of:?} is no array") };
+fn element(array: &Datum, subscripts: &[Value], environment: &Environment, counters: &mut Counters) -> Option<Datum> {
+    let Datum::Array(extents, elements) = array else { panic!("{array:?} is no array") };
     let mut ranges: Vec<(Vec<usize>, bool)> = Vec::new();
     for (subscript, extent) in subscripts.iter().zip(extents) {
-        let mut go = |part: &Value| evaluate(part, environment, counters);
+        let mut value_of = |part: &Value| evaluate(part, environment, counters);
         if subscript["kind"] == "index" {
-            ranges.push((vec![bound(&subscript["index"], 0, &mut go)? as usize], false));
+            ranges.push((vec![bound(&subscript["index"], 0, &mut value_of)? as usize], false));
         } else {
-            let first = bound(&subscript["first"], 1, &mut go)?;
-            let last = bound(&subscript["last"], *extent, &mut go)?;
-            let step = bound(&subscript["step"], 1, &mut go)?;
+            let first = bound(&subscript["first"], 1, &mut value_of)?;
+            let last = bound(&subscript["last"], *extent, &mut value_of)?;
+            let step = bound(&subscript["step"], 1, &mut value_of)?;
             assert!(step > 0, "{subscript}");
-            ranges.push(((first..=last).step_by(step as usize).map(|at| at as usize).collect(), true));
+            ranges.push(((first..=last).step_by(step as usize).map(|index| index as usize).collect(), true));
         }
     }
     let shape: Vec<usize> = ranges.iter().filter(|(_, is_range)| *is_range).map(|(range, _)| range.len()).collect();
-    let mut found = Vec::new();
+    let mut selected_elements = Vec::new();
     let columns = ranges.get(1).map_or(vec![1], |(range, _)| range.clone());
     for column in columns {
         for row in &ranges[0].0 {
-            found.push(elements.get((column - 1) * extents[0] + row - 1)?.clone());
+            selected_elements.push(elements.get((column - 1) * extents[0] + row - 1)?.clone());
         }
     }
-    if shape.is_empty() { found.pop() } else { Some(Datum::Array(shape, found)) }
+    if shape.is_empty() { selected_elements.pop() } else { Some(Datum::Array(shape, selected_elements)) }
 }
 
 fn call(node: &Value, environment: &Environment, counters: &mut Counters) -> Option<Datum> {
@@ -349,7 +358,7 @@ fn call(node: &Value, environment: &Environment, counters: &mut Counters) -> Opt
         scalar => vec![scalar.clone()],
     };
     Some(match name {
-        "abs" => each(&values[0], &values[0], &|one, _| Datum::Number(number(one).abs()))?,
+        "abs" => each(&values[0], &values[0], &|element, _| Datum::Number(number(element).abs()))?,
         "min" => Datum::Number(numbers().fold(f64::INFINITY, f64::min)),
         "max" => Datum::Number(numbers().fold(f64::NEG_INFINITY, f64::max)),
         "mod" => Datum::Number(number(&values[0]) % number(&values[1])),
@@ -357,9 +366,9 @@ fn call(node: &Value, environment: &Environment, counters: &mut Counters) -> Opt
         "int" => Datum::Number(number(&values[0]).trunc()),
         "len_trim" => Datum::Number(text(&values[0]).trim_end().len() as f64),
         "trim" => Datum::Text(text(&values[0]).trim_end().to_owned()),
-        "index" => Datum::Number(text(&values[0]).find(text(&values[1])).map_or(0.0, |at| at as f64 + 1.0)),
+        "index" => Datum::Number(text(&values[0]).find(text(&values[1])).map_or(0.0, |offset| offset as f64 + 1.0)),
         "sum" => Datum::Number(elements().iter().map(number).sum()),
-        "count" => Datum::Number(elements().iter().filter(|one| truth(one)).count() as f64),
+        "count" => Datum::Number(elements().iter().filter(|element| truth(element)).count() as f64),
         "minval" => Datum::Number(elements().iter().map(number).fold(f64::INFINITY, f64::min)),
         "maxval" => Datum::Number(elements().iter().map(number).fold(f64::NEG_INFINITY, f64::max)),
         "all" => Datum::Logical(elements().iter().all(truth)),

@@ -88,8 +88,8 @@ pub fn on_terminal(folder: &Folder, arguments: &str, answers: &str) -> (i32, Str
     let program = env!("CARGO_BIN_EXE_camfort-rs");
     script.args(["--quiet", "--return", "--command", &format!("'{program}' {arguments}"), "/dev/null"]);
     script.current_dir(folder.path(".")).env("TERM", "xterm").env_remove("NO_COLOR");
-    let ran = run_limited(script, answers);
-    (ran.status, ran.output)
+    let outcome = run_limited(script, answers);
+    (outcome.status, outcome.output)
 }
 
 /// Runs git in a directory of a folder.
@@ -113,7 +113,7 @@ pub fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     let is_fortran = |path: &PathBuf| {
         let extensions = ["f", "f90", "for", "f77", "f03", "f08", "f95", "ftn"];
         let extension = path.extension().unwrap_or_default();
-        extensions.iter().any(|known| extension.eq_ignore_ascii_case(known))
+        extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate))
     };
     let entries = walkdir::WalkDir::new(folder).into_iter().filter_map(Result::ok);
     let mut files: Vec<PathBuf> = entries.map(walkdir::DirEntry::into_path).filter(is_fortran).collect();
@@ -180,6 +180,6 @@ pub fn setting(name: &str) -> Option<u64> {
 }
 
 /// Returns whether to test a kind of slip. `CAMFORT_KINDS=A,B` selects kinds, and the default is all.
-pub fn is_asked(slip: impl std::fmt::Debug) -> bool {
-    std::env::var("CAMFORT_KINDS").ok().is_none_or(|kinds| kinds.split(',').any(|kind| kind == format!("{slip:?}")))
+pub fn is_asked(mistake: impl std::fmt::Debug) -> bool {
+    std::env::var("CAMFORT_KINDS").ok().is_none_or(|kinds| kinds.split(',').any(|kind| kind == format!("{mistake:?}")))
 }

@@ -22,8 +22,8 @@ impl Random {
     }
 
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
-        for at in (1..items.len()).rev() {
-            items.swap(at, self.below(at as u64 + 1) as usize);
+        for position in (1..items.len()).rev() {
+            items.swap(position, self.below(position as u64 + 1) as usize);
         }
     }
 }

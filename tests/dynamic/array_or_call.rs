@@ -56,19 +56,19 @@ impl Use {
         let rest = rest.rsplit("::").next()?;
         let (module, list) = rest.split_once(',').map_or((rest, None), |(module, list)| (module, Some(list)));
         let list = list.unwrap_or_default();
-        let (only, list) = list.strip_prefix("only:").map_or((false, list), |list| (true, list));
+        let (has_only, list) = list.strip_prefix("only:").map_or((false, list), |list| (true, list));
         let name = |item: &str| {
             let (local, remote) = item.split_once("=>").unwrap_or((item, item));
             (local.to_owned(), remote.to_owned())
         };
         let names = split(list).into_iter().filter(|item| !item.is_empty()).map(name).collect();
-        is_name(module).then(|| Use { module: module.to_owned(), only, names })
+        is_name(module).then(|| Use { module: module.to_owned(), only: has_only, names })
     }
 
     /// Returns the module's name for a local name, if this statement imports it.
     fn remote<'n>(&'n self, name: &'n str) -> Option<&'n str> {
-        let listed = self.names.iter().find(|(local, _)| local == name).map(|(_, remote)| remote.as_str());
-        listed.or((!self.only).then_some(name))
+        let listed_name = self.names.iter().find(|(local, _)| local == name).map(|(_, remote)| remote.as_str());
+        listed_name.or((!self.only).then_some(name))
     }
 }
 
@@ -81,9 +81,9 @@ fn look(scope: &Scope, name: &str, modules: &Modules, depth: usize) -> (Option<D
         return (Some(*declared), scope.open);
     }
     let mut open = scope.open;
-    for used in &scope.uses {
-        let Some(remote) = used.remote(name) else { continue };
-        match modules.get(&used.module) {
+    for use_statement in &scope.uses {
+        let Some(remote) = use_statement.remote(name) else { continue };
+        match modules.get(&use_statement.module) {
             Some(module) if depth < 20 => {
                 let (declared, module_open) = look(module, remote, modules, depth + 1);
                 if declared.is_some() {
@@ -105,9 +105,9 @@ struct Scan {
 
 /// Returns each statement in lower case and without blanks, with the number of its first line.
 fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
-    let mut found: Vec<(usize, String)> = Vec::new();
-    let mut continues = false;
-    for (number, line) in text.lines().enumerate().map(|(at, line)| (at + 1, line)) {
+    let mut logical_statements: Vec<(usize, String)> = Vec::new();
+    let mut is_continued = false;
+    for (number, line) in text.lines().enumerate().map(|(index, line)| (index + 1, line)) {
         if line.starts_with('#') {
             continue;
         }
@@ -120,7 +120,7 @@ fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
                 let continuation = line.chars().nth(5).is_some_and(|sign| sign != ' ' && sign != '0');
                 !line.contains('\t') && continuation && line[..5].trim().is_empty()
             }
-            SourceForm::Free => continues,
+            SourceForm::Free => is_continued,
         };
         let code = match form {
             SourceForm::Fixed => {
@@ -133,17 +133,17 @@ fn statements(text: &str, form: SourceForm) -> Vec<(usize, String)> {
             if code.is_empty() {
                 continue;
             }
-            continues = code.ends_with('&');
+            is_continued = code.ends_with('&');
             code = code.trim_end_matches('&').to_owned();
         }
-        for (at, part) in code.split(';').enumerate() {
-            match found.last_mut() {
-                Some((_, last)) if continued && at == 0 => last.push_str(part),
-                _ => found.push((number, part.to_owned())),
+        for (position, part) in code.split(';').enumerate() {
+            match logical_statements.last_mut() {
+                Some((_, last)) if continued && position == 0 => last.push_str(part),
+                _ => logical_statements.push((number, part.to_owned())),
             }
         }
     }
-    found
+    logical_statements
 }
 
 /// Returns a line in lower case, without its comment, blanks and character constants.
@@ -167,13 +167,13 @@ fn without_comment_and_constants(line: &str) -> String {
 fn split(list: &str) -> Vec<&str> {
     let mut parts = Vec::new();
     let (mut depth, mut start) = (0, 0);
-    for (at, character) in list.char_indices() {
+    for (offset, character) in list.char_indices() {
         match character {
             '(' | '[' => depth += 1,
             ')' | ']' => depth -= 1,
             ',' if depth == 0 => {
-                parts.push(&list[start..at]);
-                start = at + 1;
+                parts.push(&list[start..offset]);
+                start = offset + 1;
             }
             _ => {}
         }
@@ -190,10 +190,10 @@ fn is_name(text: &str) -> bool {
 /// Returns the text after the leading parenthesised group.
 fn after_brackets(text: &str) -> &str {
     let mut depth = 0;
-    for (at, character) in text.char_indices() {
+    for (offset, character) in text.char_indices() {
         match character {
             '(' => depth += 1,
-            ')' if depth == 1 => return &text[at + 1..],
+            ')' if depth == 1 => return &text[offset + 1..],
             ')' => depth -= 1,
             _ if depth == 0 => return text,
             _ => {}
@@ -221,20 +221,21 @@ fn after_type(statement: &str) -> Option<&str> {
 
 impl Scope {
     /// Declares the entities of a list. `shaped` means that all of them are arrays.
-    fn declare(&mut self, list: &str, shaped: bool, otherwise: Declared) {
+    fn declare(&mut self, list: &str, shaped: bool, default_kind: Declared) {
         for item in split(list) {
             let item = item.trim_start_matches('/');
-            let name: String = item.chars().take_while(|it| it.is_ascii_alphanumeric() || *it == '_').collect();
+            let name: String =
+                item.chars().take_while(|character| character.is_ascii_alphanumeric() || *character == '_').collect();
             let mut rest = &item[name.len()..];
             rest = rest
                 .strip_prefix('*')
                 .map_or(rest, |length| after_brackets(length).trim_start_matches(|digit: char| digit.is_ascii_digit()));
             let has_shape = shaped || rest.starts_with('(');
-            let known = self.names.get(&name).copied();
-            let declared = match (has_shape, known) {
+            let previous_kind = self.names.get(&name).copied();
+            let declared = match (has_shape, previous_kind) {
                 (true, _) | (_, Some(Declared::Array)) => Declared::Array,
                 (_, Some(Declared::Procedure)) => Declared::Procedure,
-                _ => otherwise,
+                _ => default_kind,
             };
             if is_name(&name) {
                 self.names.insert(name, declared);
@@ -244,8 +245,8 @@ impl Scope {
 
     /// Records a statement if it is a declaration.
     fn take(&mut self, statement: &str) {
-        if let Some(used) = statement.strip_prefix("use").and_then(Use::read) {
-            self.uses.push(used);
+        if let Some(use_statement) = statement.strip_prefix("use").and_then(Use::read) {
+            self.uses.push(use_statement);
         } else if statement.starts_with("include") || statement.starts_with("import") {
             self.open = true;
         } else if let Some(list) = statement.strip_prefix("external") {
@@ -265,9 +266,10 @@ impl Scope {
         } else if let Some(rest) = after_type(statement) {
             match rest.split_once("::") {
                 Some((attributes, list)) => {
-                    let attribute = |name: &str| split(attributes).iter().any(|it| it.starts_with(name));
-                    let otherwise = if attribute("external") { Declared::Procedure } else { Declared::Scalar };
-                    self.declare(list, attribute("dimension("), otherwise);
+                    let attribute =
+                        |name: &str| split(attributes).iter().any(|attribute_text| attribute_text.starts_with(name));
+                    let default_kind = if attribute("external") { Declared::Procedure } else { Declared::Scalar };
+                    self.declare(list, attribute("dimension("), default_kind);
                 }
                 None if !rest.starts_with('=') => self.declare(rest, false, Declared::Scalar),
                 None => {}
@@ -292,10 +294,12 @@ fn opens_unit(statement: &str) -> bool {
     }
     let header = |word: &str| {
         rest.strip_prefix(word).is_some_and(|after| {
-            let name: String = after.chars().take_while(|it| it.is_ascii_alphanumeric() || *it == '_').collect();
+            let name: String =
+                after.chars().take_while(|character| character.is_ascii_alphanumeric() || *character == '_').collect();
             let tail = &after[name.len()..];
-            let tail =
-                tail.strip_prefix('*').map_or(tail, |it| it.trim_start_matches(|digit: char| digit.is_ascii_digit()));
+            let tail = tail
+                .strip_prefix('*')
+                .map_or(tail, |length| length.trim_start_matches(|digit: char| digit.is_ascii_digit()));
             let bracketed = after_brackets(tail);
             is_name(&name)
                 && (bracketed.is_empty() || bracketed.starts_with("result(") || bracketed.starts_with("bind("))
@@ -357,15 +361,15 @@ fn scan(text: &str, form: SourceForm) -> Scan {
 impl Scan {
     /// Looks up a name as seen from a line. Also returns whether it may have a declaration that is not visible.
     fn judge(&self, line: usize, name: &str, modules: &Modules) -> (Option<Declared>, bool) {
-        let mut at = self.of_line.get(line).copied();
+        let mut current_scope = self.of_line.get(line).copied();
         let mut open = false;
-        while let Some(scope) = at.map(|at| &self.scopes[at]) {
+        while let Some(scope) = current_scope.map(|index| &self.scopes[index]) {
             let (declared, scope_open) = look(scope, name, modules, 0);
             open |= scope_open;
             if declared.is_some() {
                 return (declared, open);
             }
-            at = scope.parent;
+            current_scope = scope.parent;
         }
         (None, open)
     }
@@ -406,7 +410,7 @@ fn judge_file(project: &Project, path: &Path, modules: &Modules) -> Verdicts {
         let mut judge = |reference: &Reference| {
             let first = &reference.parts[0];
             let Some(list) = first.lists.first() else { return };
-            let is_range = matches!(list.items.as_slice(), [one] if matches!(one.value, ArgumentValue::Section(_)));
+            let is_range = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
             let symbol = resolved.symbol_at(id, first.name.name).map(|symbol| &resolved.symbol(symbol).kind);
             if matches!(symbol, Some(SymbolKind::AssociateName { .. })) || !tree.source.texts.in_root(first.name.span) {
                 return;
@@ -451,10 +455,13 @@ fn judged(files: &[PathBuf]) -> (usize, usize) {
     let modules: Vec<Scope> = files.par_iter().flat_map(|path| modules_of(path)).collect();
     let modules: Modules = modules.into_iter().map(|scope| (scope.module.clone().unwrap_or_default(), scope)).collect();
     let verdicts: Vec<Verdicts> = files.par_iter().map(|path| judge_file(&project, path, &modules)).collect();
-    let wrong: Vec<&String> = verdicts.iter().flat_map(|it| &it.wrong).collect();
-    let shown: Vec<&str> = wrong.iter().take(40).map(|text| text.as_str()).collect();
-    assert!(wrong.is_empty(), "{} wrong, such as\n{}", wrong.len(), shown.join("\n"));
-    (verdicts.iter().map(|it| it.arrays).sum(), verdicts.iter().map(|it| it.calls).sum())
+    let mismatches: Vec<&String> = verdicts.iter().flat_map(|file_verdicts| &file_verdicts.wrong).collect();
+    let examples: Vec<&str> = mismatches.iter().take(40).map(|text| text.as_str()).collect();
+    assert!(mismatches.is_empty(), "{} wrong, such as\n{}", mismatches.len(), examples.join("\n"));
+    (
+        verdicts.iter().map(|file_verdicts| file_verdicts.arrays).sum(),
+        verdicts.iter().map(|file_verdicts| file_verdicts.calls).sum(),
+    )
 }
 
 pub fn arrays_of_the_corpus_are_arrays() {

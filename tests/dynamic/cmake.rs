@@ -43,9 +43,9 @@ pub fn each_target_is_analysed_with_its_own_options() {
     let configured = Command::new("cmake").args(arguments).current_dir(folder.path(".")).output().unwrap();
     assert!(configured.status.success(), "{}", String::from_utf8_lossy(&configured.stderr));
 
-    let ran = folder.run(&["shapes", "--format", "concise"]);
-    let findings: Vec<&str> = ran.output.lines().map(|line| line.trim_start_matches("./")).collect();
-    assert_eq!(findings.len(), 2, "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["shapes", "--format", "concise"]);
+    let findings: Vec<&str> = outcome.output.lines().map(|line| line.trim_start_matches("./")).collect();
+    assert_eq!(findings.len(), 2, "{}{}", outcome.output, outcome.notes);
     assert!(findings[0].starts_with("src/small.F90:5:") && findings[1].starts_with("src/small.F90:6:"), "{findings:?}");
     assert!(!folder.run(&["shapes", "--compile-commands", "none"]).output.contains("A004"));
 }

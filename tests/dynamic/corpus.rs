@@ -23,19 +23,19 @@ fn insertion_is_neutral(project: &Project, path: &Path) -> Result<usize, String>
     let view = project.view(path, original.as_slice());
     let result = analyse::<Infer>(&view, InferOptions::default());
     let edited = edit::apply(&original, &result.insertions);
-    let complain = |what: &str| Err(format!("{}: {what}", path.display()));
+    let complain = |problem: &str| Err(format!("{}: {problem}", path.display()));
     if edit::without_insertions(&edited, &result.insertions).as_deref() != Some(original.as_slice()) {
         return complain("taking the inserted lines out does not give the original");
     }
     if !view.is_same_program(&edited) {
         return complain("the program is not the same any more");
     }
-    let again = analyse::<Infer>(&project.view(path, edited.as_slice()), InferOptions::default());
-    if let Some(finding) = again.findings.iter().find(|finding| finding.severity == Severity::Error) {
+    let second_run = analyse::<Infer>(&project.view(path, edited.as_slice()), InferOptions::default());
+    if let Some(finding) = second_run.findings.iter().find(|finding| finding.severity == Severity::Error) {
         return complain(&format!("a specification that was inserted is wrong: {finding:?}"));
     }
-    if !again.insertions.is_empty() {
-        return complain(&format!("a second run inserts {:?}", again.insertions));
+    if !second_run.insertions.is_empty() {
+        return complain(&format!("a second run inserts {:?}", second_run.insertions));
     }
     Ok(result.insertions.len())
 }
@@ -43,8 +43,8 @@ fn insertion_is_neutral(project: &Project, path: &Path) -> Result<usize, String>
 fn neutral_on(files: &[PathBuf]) -> usize {
     let project = Project::load(files, SourceOptions::default());
     let results: Vec<_> = files.par_iter().map(|path| insertion_is_neutral(&project, path)).collect();
-    let wrong: Vec<&String> = results.iter().filter_map(|result| result.as_ref().err()).collect();
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    let failures: Vec<&String> = results.iter().filter_map(|result| result.as_ref().err()).collect();
+    assert!(failures.is_empty(), "{failures:#?}");
     results.iter().flatten().sum()
 }
 

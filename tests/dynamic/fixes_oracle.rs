@@ -22,8 +22,8 @@ pub fn fixed_code_compiles_and_computes_the_serial_result() {
     for path in round_inputs(cases()) {
         let original = read_files(&path);
         let folder = project(&original);
-        let ran = folder.run(&["lint", "--pedantic", "--fix", "--fix-code", "--format", "concise"]);
-        assert!(!ran.notes.contains("please report"), "{}: {}", path.display(), ran.notes);
+        let outcome = folder.run(&["lint", "--pedantic", "--fix", "--fix-code", "--format", "concise"]);
+        assert!(!outcome.notes.contains("please report"), "{}: {}", path.display(), outcome.notes);
         let fixed: Files = original.iter().map(|(name, _)| (name.clone(), folder.text(name))).collect();
         if fixed == original {
             continue;
@@ -46,21 +46,21 @@ pub fn fixed_code_compiles_and_computes_the_serial_result() {
 
 /// Changes only a declaration, and lets `guard` update the uses and the specifications.
 pub fn a_repaired_layout_computes_the_same_result() {
-    for (name, was, now) in [
+    for (name, old_text, new_text) in [
         ("heat_2d.f90", "dimension(nx, ny)", "dimension(ny, nx)"),
         ("heat_2d.f90", "dimension(nx, ny)", "dimension(0:ny-1, 2:nx+1)"),
         ("ocean_tracer.f90", "dimension(0:km)", "dimension(km+1)"),
         ("ocean_tracer.f90", "dimension(0:im+1, 0:jm+1)", "dimension(0:jm+1, 0:im+1)"),
     ] {
         let original = std::fs::read_to_string(root().join("corpus/examples").join(name)).unwrap();
-        let stale = original.replace(was, now);
+        let stale = original.replace(old_text, new_text);
         let folder = Folder::with(&[("old/a.f90", &original), ("new/a.f90", &stale)]);
-        let ran = folder.run(&["guard", "--base", "old", "--fix", "--fix-code", "new"]);
+        let outcome = folder.run(&["guard", "--base", "old", "--fix", "--fix-code", "new"]);
         let fixed = folder.text("new/a.f90");
-        assert!(ran.status == 0 && fixed != stale, "{now}: {}{}", ran.output, ran.notes);
+        assert!(outcome.status == 0 && fixed != stale, "{new_text}: {}{}", outcome.output, outcome.notes);
         assert_eq!(folder.run(&["check", "new"]).status, 0, "{fixed}");
         let [before, after] = [original, fixed].map(|text| output(&vec![(name.to_owned(), text)], &["-fcheck=all"]));
-        assert_eq!(before, after, "{now}");
+        assert_eq!(before, after, "{new_text}");
     }
 }
 
@@ -73,7 +73,7 @@ fn project(files: &Files) -> Folder {
 /// Returns options that define each macro that `#ifdef` or `#ifndef` tests.
 fn macro_options(files: &Files) -> Vec<String> {
     let test = Regex::new(r"(?m)^# *ifn?def +(\w+)").unwrap();
-    files.iter().flat_map(|(_, text)| test.captures_iter(text)).map(|found| format!("-D{}", &found[1])).collect()
+    files.iter().flat_map(|(_, text)| test.captures_iter(text)).map(|captures| format!("-D{}", &captures[1])).collect()
 }
 
 /// Compiles the Fortran files of a fixture, and returns the compiler's messages if that fails.
@@ -110,7 +110,7 @@ fn output(files: &Files, options: &[&str]) -> String {
     let mut gfortran = Command::new("gfortran");
     let built = gfortran.args(options).arg(&files[0].0).current_dir(folder.path(".")).output().unwrap();
     assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
-    let ran = Command::new(folder.path("a.out")).env("OMP_NUM_THREADS", "4").output().unwrap();
-    assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
-    String::from_utf8(ran.stdout).unwrap()
+    let outcome = Command::new(folder.path("a.out")).env("OMP_NUM_THREADS", "4").output().unwrap();
+    assert!(outcome.status.success(), "{}", String::from_utf8_lossy(&outcome.stderr));
+    String::from_utf8(outcome.stdout).unwrap()
 }

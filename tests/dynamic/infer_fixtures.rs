@@ -50,8 +50,9 @@ fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     let mut files: Vec<PathBuf> = entries
         .map(|entry| entry.expect("readable").path())
         .filter(|path| {
-            path.extension()
-                .is_some_and(|extension| ["f", "F", "f90", "F90", "fypp", "pf"].iter().any(|known| extension == *known))
+            path.extension().is_some_and(|extension| {
+                ["f", "F", "f90", "F90", "fypp", "pf"].iter().any(|candidate| extension == *candidate)
+            })
         })
         .collect();
     files.sort();
@@ -71,8 +72,8 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 }
 
 fn specified_file(path: &Path) -> Result<(), Failed> {
-    let is_in = |folder: &str| path.parent().is_some_and(|parent| parent.ends_with(folder));
-    let (paper, partial_dimensions) = (is_in("fixtures/paper"), is_in("fixtures/partial"));
+    let is_in_folder = |folder: &str| path.parent().is_some_and(|parent| parent.ends_with(folder));
+    let (paper, partial_dimensions) = (is_in_folder("fixtures/paper"), is_in_folder("fixtures/partial"));
     let stencils = StencilOptions { paper, partial_dimensions, ..StencilOptions::default() };
     specified(path, &std::fs::read(path)?, InferOptions { stencils, ..InferOptions::default() })
 }
@@ -84,23 +85,23 @@ fn in_the_form_of_its_content(path: &Path) -> Result<(), Failed> {
 }
 
 fn specified(path: &Path, expected: &[u8], options: InferOptions) -> Result<(), Failed> {
-    let bare: Vec<u8> = lines(expected).filter(|line| !is_specification(line)).flatten().copied().collect();
+    let stripped_source: Vec<u8> = lines(expected).filter(|line| !is_specification(line)).flatten().copied().collect();
     let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
-    let view = project.view(path, bare.as_slice());
+    let view = project.view(path, stripped_source.as_slice());
     let result = analyse::<Infer>(&view, options.clone());
     if view.not_understood().is_empty() == path.to_string_lossy().contains("fixtures/slips") {
         return Err(format!("not understood: {:?}", view.not_understood()).into());
     }
-    let inferred = edit::apply(&bare, &result.insertions);
+    let inferred = edit::apply(&stripped_source, &result.insertions);
     if inferred != expected {
         let diff = edit::unified_diff(path, expected, &inferred);
         return Err(String::from_utf8_lossy(&diff).into_owned().into());
     }
     // A second run must accept the specifications and insert nothing.
-    let again = analyse::<Infer>(&project.view(path, expected), options);
-    let errors: Vec<_> = again.findings.iter().filter(|finding| finding.severity == Severity::Error).collect();
-    if !errors.is_empty() || !again.insertions.is_empty() {
-        return Err(format!("a second run finds {errors:?} and inserts {:?}", again.insertions).into());
+    let second_run = analyse::<Infer>(&project.view(path, expected), options);
+    let errors: Vec<_> = second_run.findings.iter().filter(|finding| finding.severity == Severity::Error).collect();
+    if !errors.is_empty() || !second_run.insertions.is_empty() {
+        return Err(format!("a second run finds {errors:?} and inserts {:?}", second_run.insertions).into());
     }
     Ok(())
 }

@@ -169,8 +169,8 @@ fn case(random: &mut Random) -> Case {
         match random.below(30) {
             0 => {}
             1 => {
-                let other = random.below(GROUPS.len());
-                write_group(random, other, comma, &mut text);
+                let other_group = random.below(GROUPS.len());
+                write_group(random, other_group, comma, &mut text);
             }
             _ => write_group(random, group, comma, &mut text),
         }
@@ -201,50 +201,52 @@ fn write_group(random: &mut Random, group: usize, comma: bool, text: &mut String
 }
 
 /// Generates a name with subscripts, and its values.
-fn assignment(random: &mut Random, of: Declared, comma: bool, text: &mut String) {
-    let (name, data_type, bounds, dimensions) = of;
+fn assignment(random: &mut Random, variable: Declared, comma: bool, text: &mut String) {
+    let (name, data_type, bounds, dimensions) = variable;
     let depth = if random.below(6) == 0 { 1 } else { dimensions.len() };
     let mut bounds = bounds.iter();
-    let (mut written, mut count) = (String::new(), 1);
+    let (mut designator, mut count) = (String::new(), 1);
     for (part, &rank) in name.split('%').zip(dimensions).take(depth) {
-        if !written.is_empty() {
-            written.push('%');
+        if !designator.is_empty() {
+            designator.push('%');
         }
-        written.push_str(part);
+        designator.push_str(part);
         let bounds: Vec<(i64, i64)> = bounds.by_ref().take(rank).copied().collect();
-        let (has_subscripts, size) = (random.below(3) == 0, bounds.iter().map(|it| it.1 - it.0 + 1).product::<i64>());
+        let (has_subscripts, size) =
+            (random.below(3) == 0, bounds.iter().map(|range| range.1 - range.0 + 1).product::<i64>());
         count *= size;
         // The meaning of an array component without subscripts depends on the preceding name.
-        let has_subscripts = has_subscripts || (written.contains('%') && name.starts_with("g%p") && part == "p");
+        let has_subscripts = has_subscripts || (designator.contains('%') && name.starts_with("g%p") && part == "p");
         if has_subscripts && rank > 0 {
-            let subscripts: Vec<String> = bounds.iter().map(|&it| subscript(random, it)).collect();
-            write!(written, "{}({})", random.pick(&["", "", " "]), subscripts.join(random.pick(&[",", ", "]))).unwrap();
+            let subscripts: Vec<String> = bounds.iter().map(|&range| subscript(random, range)).collect();
+            write!(designator, "{}({})", random.pick(&["", "", " "]), subscripts.join(random.pick(&[",", ", "])))
+                .unwrap();
         }
     }
     if matches!(data_type, DataType::Character(_)) && random.below(6) == 0 {
-        written.push_str(random.pick(&["(1:2)", "(2:)", "(:3)", "(4:5)", "(3:2)", "(2)", "(1:9)", "(0:2)", "(:)"]));
+        designator.push_str(random.pick(&["(1:2)", "(2:)", "(:3)", "(4:5)", "(3:2)", "(2)", "(1:9)", "(0:2)", "(:)"]));
     }
     match random.below(25) {
-        0 => written.push('q'),
-        1 => written.push_str("%q"),
-        2 => written.push_str("(1)"),
+        0 => designator.push('q'),
+        1 => designator.push_str("%q"),
+        2 => designator.push_str("(1)"),
         _ => {}
     }
     if random.below(5) == 0 {
-        written = written.to_ascii_uppercase();
+        designator = designator.to_ascii_uppercase();
     }
     text.push_str(random.pick(&["", "", " ", "  ", "\n"]));
-    text.push_str(&written);
+    text.push_str(&designator);
     // After logical values and in nested structures, gfortran's handling of comments and null values depends on earlier
     // input.
-    let is_plain = name.contains('%') || matches!(data_type, DataType::Logical(_));
+    let needs_plain_syntax = name.contains('%') || matches!(data_type, DataType::Logical(_));
     let equals = ["=", " = ", " =", "= ", "\t=\t", " = \n", "\n= ", " = ! none\n"];
-    text.push_str(random.pick(if is_plain { &equals[..7] } else { &equals }));
-    let most = usize::try_from(count).unwrap() + 1;
+    text.push_str(random.pick(if needs_plain_syntax { &equals[..7] } else { &equals }));
+    let max_values = usize::try_from(count).unwrap() + 1;
     let separators =
         [" ", ", ", ",", ", ", "\n", ",\n", " , ", "\t", ",,", ";", " ! note\n", ", ! note\n", "\n\n", "  "];
-    for _ in 0..if random.below(3) == 0 { random.below(most + 1) } else { 1 } {
-        if random.below(7) == 0 && !is_plain {
+    for _ in 0..if random.below(3) == 0 { random.below(max_values + 1) } else { 1 } {
+        if random.below(7) == 0 && !needs_plain_syntax {
             text.push_str(random.pick(&["2*", "3*", "1*", "12*"]));
         }
         if random.below(25) > 0 {
@@ -264,10 +266,10 @@ fn assignment(random: &mut Random, of: Declared, comma: bool, text: &mut String)
             }
             text.push_str(&value);
         }
-        let separator = random.pick(if is_plain { &separators[..5] } else { &separators });
+        let separator = random.pick(if needs_plain_syntax { &separators[..5] } else { &separators });
         text.push_str(&if comma { separator.replace(',', ";") } else { separator.to_owned() });
     }
-    text.push_str(random.pick(if is_plain { &["\n", " "] } else { &["\n", "\n", " ", ", ", ""] }));
+    text.push_str(random.pick(if needs_plain_syntax { &["\n", " "] } else { &["\n", "\n", " ", ", ", ""] }));
 }
 
 fn subscript(random: &mut Random, (lower, upper): (i64, i64)) -> String {
@@ -305,22 +307,22 @@ fn own(number: usize, case: &Case, out: &mut String) {
     let mut cursor = Cursor::new(case.data.as_slice());
     for (read, &group) in case.groups.iter().enumerate() {
         let (name, variables) = GROUPS[group];
-        let described: Vec<NamelistVariable> = variables
+        let namelist_variables: Vec<NamelistVariable> = variables
             .iter()
             .map(|&(name, data_type, bounds, dimensions)| NamelistVariable {
                 name: name.to_owned(),
                 data_type,
-                bounds: bounds.iter().map(|&it| Some(it)).collect(),
+                bounds: bounds.iter().map(|&range| Some(range)).collect(),
                 dimensions: dimensions.to_vec(),
             })
             .collect();
-        let size = |of: &Declared| of.2.iter().map(|it| it.1 - it.0 + 1).product::<i64>() as usize;
-        let mut cells: Vec<Vec<Option<Value>>> = variables.iter().map(|of| vec![None; size(of)]).collect();
+        let size = |variable: &Declared| variable.2.iter().map(|range| range.1 - range.0 + 1).product::<i64>() as usize;
+        let mut cells: Vec<Vec<Option<Value>>> = variables.iter().map(|variable| vec![None; size(variable)]).collect();
         let mut is_bad = false;
-        let read_as = read_group(&mut cursor, name, &described, case.comma, &mut |event| match event {
-            NamelistEvent::Value(of, Scanned::Value(field)) => {
-                let cell = &mut cells[of.variable][of.number.unwrap()];
-                *cell = match of.substring {
+        let read_as = read_group(&mut cursor, name, &namelist_variables, case.comma, &mut |event| match event {
+            NamelistEvent::Value(target, Scanned::Value(field)) => {
+                let cell = &mut cells[target.variable][target.number.unwrap()];
+                *cell = match target.substring {
                     Some(part) => with_part(cell.as_ref(), part, field.value.as_ref()),
                     None => field.value,
                 };
@@ -332,9 +334,9 @@ fn own(number: usize, case: &Case, out: &mut String) {
             | NamelistEvent::TooMany(..)
             | NamelistEvent::Malformed(..) => is_bad = true,
         });
-        let GroupRead { end, fails } = read_as;
-        assert!(!is_bad || fails.is_some(), "case {number}");
-        let status = match (fails, end) {
+        let GroupRead { end, fails: failure } = read_as;
+        assert!(!is_bad || failure.is_some(), "case {number}");
+        let status = match (failure, end) {
             (Some(Fails::Error), _) => 1,
             (Some(Fails::End), _) | (None, GroupEnd::Missing | GroupEnd::Open) => -1,
             (None, GroupEnd::Complete) => 0,

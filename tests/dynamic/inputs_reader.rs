@@ -147,13 +147,13 @@ fn formatted_case(random: &mut Random) -> Case {
     let prefixes = ["", "", "", "", "bz,", "bn,", "1x,", "2x,", "tr1,", "/", "2p,", "-1p,", ":,"];
     let parts = if matches!(RECIPES[recipe][0], DataType::Complex(_)) { 6 } else { 3 };
     for index in 0..parts {
-        let of = RECIPES[recipe][index % 3];
+        let data_type = RECIPES[recipe][index % 3];
         format.push_str(if index == 0 && random.below(6) == 0 {
             random.pick(&["t3,", "dc,"])
         } else {
             random.pick(&prefixes)
         });
-        format.push_str(match of {
+        format.push_str(match data_type {
             DataType::Integer(_) => random.pick(&["i3", "i5", "i1", "i12", "g5.0", "z4", "o3", "b4"]),
             DataType::Real(_) | DataType::Complex(_) => {
                 random.pick(&["f5.2", "f8.0", "e10.3", "d9.1", "g7.2", "f3.1", "es9.2"])
@@ -174,7 +174,7 @@ fn formatted_case(random: &mut Random) -> Case {
             DataType::Logical(_) => "l2",
             DataType::Character(_) => "a3",
         };
-        if RECIPES[recipe].iter().all(|it| *it == RECIPES[recipe][0]) {
+        if RECIPES[recipe].iter().all(|data_type| *data_type == RECIPES[recipe][0]) {
             format =
                 random.pick(&["(X)", "(2(X,1x))", "(1x,X,/,X)", "(X,(1x,X))", "(2X)", "(*(X,1x))"]).replace('X', first);
         }
@@ -221,11 +221,11 @@ fn own(number: usize, case: &Case, out: &mut String) {
         formatted.restart(case.comma, false);
         let mut status = 0;
         let mut values: Vec<Option<Value>> = Vec::new();
-        for of in RECIPES[case.recipe] {
+        for data_type in RECIPES[case.recipe] {
             // A formatted READ takes the parts of a complex number one by one.
-            let parts = match of {
+            let parts = match data_type {
                 DataType::Complex(kind) if steps.is_some() => vec![DataType::Real(kind); 2],
-                of => vec![of],
+                data_type => vec![data_type],
             };
             for part in parts {
                 let scanned = match &steps {
@@ -272,13 +272,13 @@ fn own(number: usize, case: &Case, out: &mut String) {
 
 fn print_values(case: &Case, values: &[Option<Value>], out: &mut String) {
     let mut parts = values.iter();
-    for of in RECIPES[case.recipe] {
-        match of {
+    for data_type in RECIPES[case.recipe] {
+        match data_type {
             DataType::Complex(_) if case.format.is_some() => {
                 print_value(DataType::Real(8), parts.next().cloned().flatten(), out);
                 print_value(DataType::Real(8), parts.next().cloned().flatten(), out);
             }
-            of => print_value(of, parts.next().cloned().flatten(), out),
+            data_type => print_value(data_type, parts.next().cloned().flatten(), out),
         }
     }
 }

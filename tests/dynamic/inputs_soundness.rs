@@ -19,7 +19,7 @@ const TRIES: usize = 20;
 pub fn what_is_an_error_makes_the_program_fail() {
     let cases: Value = serde_json::from_str(&fs::read_to_string(base().join("cases.json")).unwrap()).unwrap();
     let mut random = Random::new(7);
-    let (mut failing, mut found, mut wrong) = (0, 0, Vec::new());
+    let (mut failing, mut detected_failures, mut false_alarms) = (0, 0, Vec::new());
     for program in round_inputs(cases["inputs"].as_array().unwrap()) {
         let directory = tempfile::tempdir().unwrap();
         compile(program, directory.path());
@@ -27,18 +27,18 @@ pub fn what_is_an_error_makes_the_program_fail() {
             let data = program["data"].as_array().unwrap();
             let case = &data[random.below(data.len())];
             let texts = changed(program, case, directory.path(), &mut random);
-            let fails = fails(case, directory.path());
+            let has_failed = fails(case, directory.path());
             let errors = errors(program, case, directory.path());
-            failing += usize::from(fails);
-            found += usize::from(fails && !errors.is_empty());
-            if !fails && !errors.is_empty() {
-                wrong.push(format!("{}: {errors:?}\n{}", program["name"], texts.join("\n---\n")));
+            failing += usize::from(has_failed);
+            detected_failures += usize::from(has_failed && !errors.is_empty());
+            if !has_failed && !errors.is_empty() {
+                false_alarms.push(format!("{}: {errors:?}\n{}", program["name"], texts.join("\n---\n")));
             }
         }
     }
-    eprintln!("{failing} changed data sets make a program fail; {found} of them are found");
-    assert!(wrong.is_empty(), "{} errors that are none\n{}", wrong.len(), wrong.join("\n\n"));
-    assert!(10 * found >= 9 * failing, "only {found} of {failing} failures are found");
+    eprintln!("{failing} changed data sets make a program fail; {detected_failures} of them are found");
+    assert!(false_alarms.is_empty(), "{} errors that are none\n{}", false_alarms.len(), false_alarms.join("\n\n"));
+    assert!(10 * detected_failures >= 9 * failing, "only {detected_failures} of {failing} failures are found");
 }
 
 fn base() -> PathBuf {
@@ -46,7 +46,7 @@ fn base() -> PathBuf {
 }
 
 fn sources(program: &Value) -> Vec<PathBuf> {
-    program["sources"].as_array().unwrap().iter().map(|it| base().join(it.as_str().unwrap())).collect()
+    program["sources"].as_array().unwrap().iter().map(|source| base().join(source.as_str().unwrap())).collect()
 }
 
 fn compile(program: &Value, directory: &Path) {
@@ -83,19 +83,19 @@ fn change(text: &str, random: &mut Random) -> String {
     let words =
         ["0", "-1", "1", "7", "60", "1e3", "0.5", "x", "2*3", "T", "'a b'", "/", ",", "99999999999", "", "5.5.5"];
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    let at = random.below(lines.len());
-    let Some(line) = lines.get(at).cloned() else { return words[random.below(words.len())].to_owned() };
+    let line_index = random.below(lines.len());
+    let Some(line) = lines.get(line_index).cloned() else { return words[random.below(words.len())].to_owned() };
     match random.below(8) {
         0 => {
-            lines.remove(at);
+            lines.remove(line_index);
         }
-        1 => lines.insert(at, line),
-        2 => lines.truncate(at),
+        1 => lines.insert(line_index, line),
+        2 => lines.truncate(line_index),
         _ => {
             let mut parts: Vec<&str> = line.split(' ').collect();
             let part = random.below(parts.len());
             parts[part] = words[random.below(words.len())];
-            lines[at] = parts.join(" ");
+            lines[line_index] = parts.join(" ");
         }
     }
     lines.join("\n") + "\n"

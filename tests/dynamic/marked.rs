@@ -19,11 +19,11 @@ pub fn trials() -> Vec<Trial> {
         let name = case.strip_prefix(&fixtures).unwrap().display().to_string();
         Trial::test(name, move || run(&read_files(&case)).map_err(Failed::from))
     });
-    let own = Trial::test("marked::wrong_expectations_fail", || {
+    let runner_test = Trial::test("marked::wrong_expectations_fail", || {
         wrong_expectations_fail();
         Ok(())
     });
-    cases.chain([own, Trial::test("marked::every_reason_is_required_by_a_case", unasserted_reasons)]).collect()
+    cases.chain([runner_test, Trial::test("marked::every_reason_is_required_by_a_case", unasserted_reasons)]).collect()
 }
 
 /// Fails with the reasons that no case requires. `tests/it/syntax_faults.rs` requires those of the F rules.
@@ -43,13 +43,14 @@ fn unasserted_reasons() -> Result<(), Failed> {
         ("U", camfort_lint_rules::undefined::REASONS),
         ("X", camfort_lint_rules::axes::REASONS),
     ];
-    let mut all = Case::default();
-    cases().iter().flat_map(|case| read_files(case)).for_each(|(name, text)| all.read(&name, &text));
+    let mut combined_case = Case::default();
+    cases().iter().flat_map(|case| read_files(case)).for_each(|(name, text)| combined_case.read(&name, &text));
     let mut unasserted = Vec::new();
     for (letter, identifiers) in families {
-        let of_family = || all.expectations.iter().filter(|mark| mark.is_required && mark.codes[0].starts_with(letter));
+        let family_marks =
+            || combined_case.expectations.iter().filter(|mark| mark.is_required && mark.codes[0].starts_with(letter));
         let names = identifiers.iter().map(|identifier| reason_name(identifier));
-        let missing = names.filter(|name| !of_family().any(|mark| mark.reason.as_ref() == Some(name)));
+        let missing = names.filter(|name| !family_marks().any(|mark| mark.reason.as_ref() == Some(name)));
         unasserted.extend(missing.map(|name| format!("no case has the mark '!~ {letter}… SEVERITY {name}'")));
     }
     if unasserted.is_empty() { Ok(()) } else { Err(unasserted.join("\n").into()) }
@@ -100,7 +101,7 @@ impl Expectation {
 
     /// Whether the finding is of the expected kind, and it or a token that it blames touches the lines.
     fn matches(&self, finding: &Value) -> bool {
-        let blamed = finding["related"].as_array().unwrap().iter().filter(|related| related["toBlame"] == true);
+        let blamed_records = finding["related"].as_array().unwrap().iter().filter(|record| record["toBlame"] == true);
         let touches = |span: &Value| {
             let path = span.get("path").unwrap_or(&finding["path"]).as_str().unwrap();
             let line = |end: &str| span[end]["line"].as_u64().unwrap();
@@ -115,7 +116,7 @@ impl Expectation {
                 .as_ref()
                 .map_or(finding["severity"] != "note", |severity| finding["severity"] == **severity)
             && self.reason.as_ref().is_none_or(|expected| reasons.any(|reason| reason == expected))
-            && blamed.chain([finding]).any(|record| touches(&record["span"]))
+            && blamed_records.chain([finding]).any(|record| touches(&record["span"]))
     }
 }
 
@@ -140,8 +141,9 @@ impl Case {
                 self.expectations.extend(codes.map(expect));
             } else {
                 let sixth_column = line.strip_prefix("     ").and_then(|rest| rest.chars().next());
-                let continues = is_continued || (is_fixed_form && sixth_column.is_some_and(|c| c != ' ' && c != '0'));
-                statement = if continues { *statement.start() } else { number }..=number;
+                let is_continuation = is_continued
+                    || (is_fixed_form && sixth_column.is_some_and(|character| character != ' ' && character != '0'));
+                statement = if is_continuation { *statement.start() } else { number }..=number;
                 is_continued = line.split('!').next().unwrap().trim_end().ends_with('&');
             }
         }
@@ -150,8 +152,8 @@ impl Case {
     fn add_directive(&mut self, key: &str, value: &str) {
         match key {
             "expect" | "allow" => {
-                let (place, codes) = value.split_once(' ').expect("FILE:LINE CODE");
-                let (file, line) = place.rsplit_once(':').expect("FILE:LINE");
+                let (location, codes) = value.split_once(' ').expect("FILE:LINE CODE");
+                let (file, line) = location.rsplit_once(':').expect("FILE:LINE");
                 let line = line.parse().unwrap();
                 self.expectations.push(Expectation::new(file, line..=line, codes.trim(), key == "expect"));
             }
@@ -212,16 +214,16 @@ fn run(files: &[(String, String)]) -> Result<(), String> {
 
 fn run_command(case: &Case, folder: &Folder, command: &str) -> Result<(), String> {
     let arguments: Vec<&str> = command.split_whitespace().collect();
-    let ran = folder.run(&[&arguments[..], &["--format", "json"]].concat());
-    let document: Value = serde_json::from_str(&ran.output).map_err(|_| format!("no JSON: {}", ran.notes))?;
+    let result = folder.run(&[&arguments[..], &["--format", "json"]].concat());
+    let document: Value = serde_json::from_str(&result.output).map_err(|_| format!("no JSON: {}", result.notes))?;
     let mut failures = case.differences(document["findings"].as_array().unwrap());
     let allowed_statuses = case.values("status").first().map_or("0|1", String::as_str);
-    if !allowed_statuses.split('|').any(|status| status == ran.status.to_string()) {
-        failures.push(format!("exit status {}: {}", ran.status, ran.notes));
+    if !allowed_statuses.split('|').any(|status| status == result.status.to_string()) {
+        failures.push(format!("exit status {}: {}", result.status, result.notes));
     }
     if !case.values("says").is_empty() {
-        let ran = folder.run(&arguments);
-        let text = ran.output + &ran.notes;
+        let result = folder.run(&arguments);
+        let text = result.output + &result.notes;
         for pattern in case.values("says") {
             if !RegexBuilder::new(pattern).case_insensitive(true).build().unwrap().is_match(&text) {
                 failures.push(format!("the output does not match '{pattern}':\n{text}"));
@@ -229,12 +231,12 @@ fn run_command(case: &Case, folder: &Folder, command: &str) -> Result<(), String
         }
     }
     if !case.values("fix").is_empty() {
-        let ran = folder.run(&[&arguments[..], &["--diff", "--fix-code"]].concat());
+        let result = folder.run(&[&arguments[..], &["--diff", "--fix-code"]].concat());
         let added =
-            ran.output.lines().filter(|line| !line.starts_with("+++")).filter_map(|line| line.strip_prefix('+'));
+            result.output.lines().filter(|line| !line.starts_with("+++")).filter_map(|line| line.strip_prefix('+'));
         let added: Vec<&str> = added.map(str::trim).collect();
-        if ran.status == 2 || !added.iter().eq(case.values("fix").iter().filter(|line| *line != "none")) {
-            failures.push(format!("--fix-code writes {added:?}: {}", ran.notes));
+        if result.status == 2 || !added.iter().eq(case.values("fix").iter().filter(|line| *line != "none")) {
+            failures.push(format!("--fix-code writes {added:?}: {}", result.notes));
         }
     }
     if failures.is_empty() { Ok(()) } else { Err(format!("{}\n(with `{command}`)", failures.join("\n"))) }

@@ -43,8 +43,8 @@ fn number(random: &mut Random) -> String {
 }
 
 /// Generates text that resembles a value of the given type, and may be invalid.
-pub fn value(random: &mut Random, of: DataType) -> String {
-    let odd = [
+pub fn value(random: &mut Random, data_type: DataType) -> String {
+    let odd_values = [
         "x",
         "1x",
         "..",
@@ -65,9 +65,9 @@ pub fn value(random: &mut Random, of: DataType) -> String {
         "!",
     ];
     if random.below(14) == 0 {
-        return random.pick(&odd).to_owned();
+        return random.pick(&odd_values).to_owned();
     }
-    match of {
+    match data_type {
         DataType::Integer(_) => {
             let digits = random.pick(&[
                 "0",
@@ -131,19 +131,20 @@ impl<C> Reading<'_, C> {
     pub fn compare(&self, cases: &[C]) {
         let directory = tempfile::tempdir().unwrap();
         let expected = self.gfortran(directory.path(), cases);
-        let mut found = String::new();
+        let mut actual = String::new();
         for (index, case) in cases.iter().enumerate() {
-            (self.own)(index + 1, case, &mut found);
+            (self.own)(index + 1, case, &mut actual);
         }
-        let (theirs, ours) = (by_case(&expected, cases.len()), by_case(&found, cases.len()));
-        let different: Vec<usize> = (0..cases.len()).filter(|&index| theirs[index] != ours[index]).collect();
+        let (expected_by_case, actual_by_case) = (by_case(&expected, cases.len()), by_case(&actual, cases.len()));
+        let different: Vec<usize> =
+            (0..cases.len()).filter(|&index| expected_by_case[index] != actual_by_case[index]).collect();
         let mut shortest = different.clone();
         shortest.sort_by_key(|&index| (self.data)(&cases[index]).len());
         let mut report = String::new();
         for index in shortest.into_iter().take(REPORTED) {
             let (line, data) = ((self.line)(&cases[index]), String::from_utf8_lossy((self.data)(&cases[index])));
-            let (theirs, ours) = (theirs[index].join("\n"), ours[index].join("\n"));
-            writeln!(report, "{line} {data:?}\n{theirs}\n---\n{ours}").unwrap();
+            let (expected_text, actual_text) = (expected_by_case[index].join("\n"), actual_by_case[index].join("\n"));
+            writeln!(report, "{line} {data:?}\n{expected_text}\n---\n{actual_text}").unwrap();
         }
         assert!(different.is_empty(), "{} of {} differ\n{report}", different.len(), cases.len());
     }
@@ -181,8 +182,8 @@ fn by_case(text: &str, cases: usize) -> Vec<Vec<String>> {
 }
 
 /// Prints a value as the programs do: the bits of a real, the codes of characters.
-pub fn print_value(of: DataType, value: Option<Value>, out: &mut String) {
-    match (of, value) {
+pub fn print_value(data_type: DataType, value: Option<Value>, out: &mut String) {
+    match (data_type, value) {
         (_, Some(Value::Integer(value))) => write!(out, " {value}"),
         (DataType::Real(4), Some(Value::Real(value, _))) => write!(out, " {}", bits_4(value)),
         (_, Some(Value::Real(value, _))) => write!(out, " {}", bits_8(value)),

@@ -11,9 +11,9 @@ pub fn a_program_that_runs_is_not_said_to_fail() {
     for path in files {
         let source = std::fs::read_to_string(&path).expect("a fixture");
         let folder = Folder::with(&[("a.f90", &source)]);
-        let ran = folder.run(&["requires", "a.f90"]);
-        let said = ran.output + &ran.notes;
-        assert!(ran.status == 0 && !said.contains("R002"), "{}: {said}", path.display());
+        let outcome = folder.run(&["requires", "a.f90"]);
+        let report = outcome.output + &outcome.notes;
+        assert!(outcome.status == 0 && !report.contains("R002"), "{}: {report}", path.display());
         let program = compiled_with_checks(&source, &folder.path("")).expect("valid Fortran");
         assert!(Command::new(program).status().expect("a program").success(), "{}", path.display());
     }

@@ -61,36 +61,36 @@ fn letters(cooked: &[u8]) -> Vec<char> {
 fn round_trip(path: &Path) -> Option<Result<(), String>> {
     let bytes = std::fs::read(path).ok()?;
     let tree = workspace::parse(path, &bytes, &SourceOptions::default());
-    let understood = !tree.statements.iter().any(|one| matches!(one.kind, StatementKind::Unparsed(_)));
-    understood.then(|| difference(&tree).map_or(Ok(()), Err))
+    let is_fully_parsed = !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Unparsed(_)));
+    is_fully_parsed.then(|| difference(&tree).map_or(Ok(()), Err))
 }
 
 /// Returns the first difference between a tree and the tree of its printed text.
 fn difference(tree: &Tree) -> Option<String> {
     let text = unparse(tree);
-    let again = parse_again(text.clone(), &tree.names);
+    let reparsed_tree = parse_again(text.clone(), &tree.names);
     let mut lines = text.split(|&byte| byte == b'\n');
-    for (one, other) in tree.statements.iter().zip(&again.statements) {
+    for (original, reparsed) in tree.statements.iter().zip(&reparsed_tree.statements) {
         let line = String::from_utf8_lossy(lines.next().unwrap_or_default()).into_owned();
-        let (expected, found) = (without_spans(one), without_spans(other));
-        if expected != found {
-            return Some(format!("{}: `{line}`\n    {expected}\n    {found}", place(tree, one.span)));
+        let (expected, actual) = (without_spans(original), without_spans(reparsed));
+        if expected != actual {
+            return Some(format!("{}: `{line}`\n    {expected}\n    {actual}", place(tree, original.span)));
         }
     }
-    for (one, other) in tree.source.statements.iter().zip(&again.source.statements) {
-        let (written, unparsed) = (tree.source.text(one), again.source.text(other));
-        if letters(written) != letters(unparsed) {
-            let texts = [written, unparsed].map(String::from_utf8_lossy);
-            let became = format!("`{}` became `{}`", texts[0], texts[1]);
-            if !NOT_KEPT.contains(&became.as_str()) {
-                return Some(format!("{}: {became}", place(tree, one.span)));
+    for (original, reparsed) in tree.source.statements.iter().zip(&reparsed_tree.source.statements) {
+        let (original_text, unparsed) = (tree.source.text(original), reparsed_tree.source.text(reparsed));
+        if letters(original_text) != letters(unparsed) {
+            let texts = [original_text, unparsed].map(String::from_utf8_lossy);
+            let change = format!("`{}` became `{}`", texts[0], texts[1]);
+            if !NOT_KEPT.contains(&change.as_str()) {
+                return Some(format!("{}: {change}", place(tree, original.span)));
             }
         }
     }
-    let counts = (tree.statements.len(), again.statements.len());
+    let counts = (tree.statements.len(), reparsed_tree.statements.len());
     let nesting = |tree: &Tree| format!("{:?}{:?}", tree.constructs, tree.units);
-    let same = counts.0 == counts.1 && nesting(tree) == nesting(&again);
-    (!same).then(|| format!("{}: other nesting, {counts:?} statements", place(tree, Span::default())))
+    let has_same_nesting = counts.0 == counts.1 && nesting(tree) == nesting(&reparsed_tree);
+    (!has_same_nesting).then(|| format!("{}: other nesting, {counts:?} statements", place(tree, Span::default())))
 }
 
 fn place(tree: &Tree, span: Span) -> String {
@@ -101,10 +101,13 @@ fn place(tree: &Tree, span: Span) -> String {
 /// Tests all files, and returns the number that could be parsed completely.
 fn all_round_trip(files: &[PathBuf]) -> usize {
     let results: Vec<_> = files.par_iter().filter_map(|path| round_trip(path)).collect();
-    let wrong: Vec<&String> = results.iter().filter_map(|result| result.as_ref().err()).take(20).collect();
-    assert!(wrong.is_empty(), "{} files differ, such as\n{}", results.iter().filter(|it| it.is_err()).count(), {
-        wrong.iter().map(|text| text.as_str()).collect::<Vec<_>>().join("\n")
-    });
+    let failures: Vec<&String> = results.iter().filter_map(|result| result.as_ref().err()).take(20).collect();
+    assert!(
+        failures.is_empty(),
+        "{} files differ, such as\n{}",
+        results.iter().filter(|result| result.is_err()).count(),
+        { failures.iter().map(|text| text.as_str()).collect::<Vec<_>>().join("\n") }
+    );
     results.len()
 }
 
@@ -136,7 +139,7 @@ pub fn grammar_round_trips() {
     let grammar: toml::Table =
         toml::from_str(include_str!("../../grammar/fortran.toml")).expect("the list is valid TOML");
     let forms = grammar["statement"].as_array().expect("a list of tables");
-    let mut wrong = Vec::new();
+    let mut differences = Vec::new();
     for form in forms {
         let (layout, margin, name) = match form.get("form").and_then(toml::Value::as_str) {
             Some("fixed") => (FormChoice::Fixed, "      ", "example.f"),
@@ -147,10 +150,10 @@ pub fn grammar_round_trips() {
             let text = format!("{margin}{}\n", example.as_str().unwrap_or_default());
             let options = PrescanOptions { form: layout, ..PrescanOptions::default() };
             let tree = nesting::parse(prescan(name, text.into_bytes(), &options));
-            wrong.extend(difference(&tree));
+            differences.extend(difference(&tree));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
 pub fn a_quote_in_a_hollerith_constant_begins_no_text() {
@@ -173,8 +176,8 @@ pub fn lapack_round_trips() {
 pub fn another_folder_round_trips() {
     let folder = std::env::var_os("CAMFORT_ROUND_TRIP").expect("the test is skipped without it");
     let files = fortran_files(Path::new(&folder));
-    let understood = all_round_trip(&files);
-    eprintln!("{understood} of {} files", files.len());
+    let parsed_count = all_round_trip(&files);
+    eprintln!("{parsed_count} of {} files", files.len());
 }
 
 pub fn a_macro_may_follow_the_prefix_module() {

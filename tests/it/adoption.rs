@@ -22,18 +22,18 @@ fn called(name: &str, text: &str) -> String {
 #[test]
 fn a_report_on_many_files_prints_counts() {
     let star = KERNEL.replace("a(i-1)", "a(2*i)");
-    let both = KERNEL.to_owned() + &KERNEL.replace(" + a(i-1)", "");
-    let folder = Folder::with(&[("src/both.f90", &both), ("src/none.f90", "end\n"), ("src/star.f90", &star)]);
-    let ran = folder.run(&["infer", "--all", "--report", "src"]);
-    insta::assert_snapshot!(ran.output, @r"
+    let two_kernels = KERNEL.to_owned() + &KERNEL.replace(" + a(i-1)", "");
+    let folder = Folder::with(&[("src/both.f90", &two_kernels), ("src/none.f90", "end\n"), ("src/star.f90", &star)]);
+    let outcome = folder.run(&["infer", "--all", "--report", "src"]);
+    insta::assert_snapshot!(outcome.output, @r"
     src/both.f90: 2 specifications to insert, 1 beyond 'pointed'
     src/star.f90: 1 array without one
     ");
-    let listed = folder.run(&["infer", "--report", "--list", "src"]).output;
-    assert!(listed.contains("= stencil readOnce, backward(depth=1, dim=1) :: a"), "{listed}");
-    for asked in [&["--why"][..], &["--procedure", "step"], &["--array", "a"], &["--format", "concise"]] {
-        let ran = folder.run(&[&["infer", "--report", "src"], asked].concat());
-        assert!(ran.output.contains("backward(depth=1, dim=1) :: a"), "{asked:?}: {}", ran.output);
+    let listing = folder.run(&["infer", "--report", "--list", "src"]).output;
+    assert!(listing.contains("= stencil readOnce, backward(depth=1, dim=1) :: a"), "{listing}");
+    for options in [&["--why"][..], &["--procedure", "step"], &["--array", "a"], &["--format", "concise"]] {
+        let outcome = folder.run(&[&["infer", "--report", "src"], options].concat());
+        assert!(outcome.output.contains("backward(depth=1, dim=1) :: a"), "{options:?}: {}", outcome.output);
     }
     folder.run(&["infer", "src"]);
     assert_eq!(folder.run(&["infer", "--report", "src"]).output, "src/star.f90: 1 array without one\n");
@@ -44,18 +44,20 @@ fn a_report_on_many_files_prints_counts() {
 #[cfg(target_os = "linux")]
 #[test]
 fn codes_are_links_on_a_terminal() {
-    let wrong = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
-    let folder =
-        Folder::with(&[("a.f90", &wrong), ("camfort.toml", "rule-url = \"https://example.org/{code}.html\"\n")]);
+    let faulty_source = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
+    let folder = Folder::with(&[
+        ("a.f90", &faulty_source),
+        ("camfort.toml", "rule-url = \"https://example.org/{code}.html\"\n"),
+    ]);
     let link = "\u{1b}]8;;https://example.org/S010.html\u{1b}\\";
-    let (status, said) = on_terminal(&folder, "check a.f90", "");
-    assert!(status == 1 && said.contains(link), "{said:?}");
+    let (status, screen) = on_terminal(&folder, "check a.f90", "");
+    assert!(status == 1 && screen.contains(link), "{screen:?}");
     for arguments in ["check --color never a.f90", "check --format concise a.f90", "check a.f90 | cat"] {
-        let (_, said) = on_terminal(&folder, arguments, "");
-        assert!(said.contains("S010") && !said.contains("\u{1b}]8"), "{arguments}: {said:?}");
+        let (_, screen) = on_terminal(&folder, arguments, "");
+        assert!(screen.contains("S010") && !screen.contains("\u{1b}]8"), "{arguments}: {screen:?}");
     }
-    let ran = folder.run(&["check", "--color", "always", "a.f90"]);
-    assert!(ran.output.contains("S010") && !ran.output.contains("\u{1b}]8"), "{}", ran.output);
+    let outcome = folder.run(&["check", "--color", "always", "a.f90"]);
+    assert!(outcome.output.contains("S010") && !outcome.output.contains("\u{1b}]8"), "{}", outcome.output);
 }
 
 /// `infer` asks before it inserts many lines, but only on a terminal.
@@ -63,17 +65,17 @@ fn codes_are_links_on_a_terminal() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn many_insertions_need_confirmation_on_a_terminal() {
-    let many = "b(i) = a(i-1)\n".repeat(1001);
-    let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{many}end do\nend\n");
+    let statements = "b(i) = a(i-1)\n".repeat(1001);
+    let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{statements}end do\nend\n");
     let folder = Folder::with(&[("a.f90", &text)]);
-    let (status, said) = on_terminal(&folder, "infer a.f90", "n\n");
-    assert!(status == 2 && said.contains("Continue? [y/N]") && said.contains("nothing was inserted"), "{said}");
+    let (status, screen) = on_terminal(&folder, "infer a.f90", "n\n");
+    assert!(status == 2 && screen.contains("Continue? [y/N]") && screen.contains("nothing was inserted"), "{screen}");
     assert_eq!(folder.text("a.f90"), text);
     for (arguments, answer) in [("infer a.f90", "y\n"), ("infer --yes a.f90", "\n")] {
         let folder = Folder::with(&[("a.f90", &text)]);
-        let (status, said) = on_terminal(&folder, arguments, answer);
-        assert_eq!((status, said.contains("Continue?")), (0, arguments == "infer a.f90"), "{said}");
-        assert!(folder.text("a.f90").lines().count() == 2002 + 5, "{said}");
+        let (status, screen) = on_terminal(&folder, arguments, answer);
+        assert_eq!((status, screen.contains("Continue?")), (0, arguments == "infer a.f90"), "{screen}");
+        assert!(folder.text("a.f90").lines().count() == 2002 + 5, "{screen}");
     }
     assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
     assert_ne!(folder.text("a.f90"), text);
@@ -82,43 +84,43 @@ fn many_insertions_need_confirmation_on_a_terminal() {
 #[test]
 fn baseline_findings_stay_hidden_when_they_move() {
     let folder = Folder::with(&[("src/a.f90", &wrong())]);
-    let written = folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "src"]);
-    assert_eq!((written.status, written.output.as_str()), (0, ""), "{}", written.notes);
-    assert!(written.notes.ends_with("1 finding written to 'known.txt'\n"), "{}", written.notes);
+    let baseline_run = folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "src"]);
+    assert_eq!((baseline_run.status, baseline_run.output.as_str()), (0, ""), "{}", baseline_run.notes);
+    assert!(baseline_run.notes.ends_with("1 finding written to 'known.txt'\n"), "{}", baseline_run.notes);
     let text = folder.text("known.txt");
     assert!(text.lines().count() == 2 && text.contains("S010 ") && text.contains(" src/a.f90\n"), "{text}");
 
-    let moved = format!("! a new line\n\n{}", wrong().replace("      b(i)", "        b(i)"));
-    fs::write(folder.path("src/a.f90"), moved).unwrap();
-    let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""), "{}", ran.notes);
-    assert!(ran.notes.ends_with("1 finding hidden by the baseline 'known.txt'\n"), "{}", ran.notes);
+    let moved_source = format!("! a new line\n\n{}", wrong().replace("      b(i)", "        b(i)"));
+    fs::write(folder.path("src/a.f90"), moved_source).unwrap();
+    let outcome = folder.run(&["check", "--baseline", "known.txt", "src"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""), "{}", outcome.notes);
+    assert!(outcome.notes.ends_with("1 finding hidden by the baseline 'known.txt'\n"), "{}", outcome.notes);
     let from_below = folder.run_in("src", &["check", "--baseline", "../known.txt", "."]);
     assert_eq!((from_below.status, from_below.output.as_str()), (0, ""), "{}", from_below.notes);
 
     // A second identical finding is new, and a removed finding is counted as gone.
     fs::write(folder.path("src/a.f90"), format!("{}{}", wrong(), called("again", &wrong()))).unwrap();
-    let ran = folder.run(&["check", "--format", "concise", "--baseline", "known.txt", "src"]);
-    assert_eq!((ran.status, ran.output.lines().count()), (1, 1), "{}", ran.output);
+    let outcome = folder.run(&["check", "--format", "concise", "--baseline", "known.txt", "src"]);
+    assert_eq!((outcome.status, outcome.output.lines().count()), (1, 1), "{}", outcome.output);
     fs::write(folder.path("src/a.f90"), KERNEL).unwrap();
-    let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
-    assert!(ran.status == 0 && ran.notes.contains("1 no longer found"), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--baseline", "known.txt", "src"]);
+    assert!(outcome.status == 0 && outcome.notes.contains("1 no longer found"), "{}", outcome.notes);
     folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "src"]);
-    let ran = folder.run(&["check", "--baseline", "known.txt", "src"]);
-    assert!(ran.status == 0 && !ran.notes.contains("baseline"), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--baseline", "known.txt", "src"]);
+    assert!(outcome.status == 0 && !outcome.notes.contains("baseline"), "{}", outcome.notes);
 }
 
 #[test]
 fn a_baseline_that_can_t_be_used_fails_the_run() {
     let folder = Folder::with(&[("a.f90", &wrong()), ("known.txt", "S010\n")]);
-    let fails = |arguments: &[&str], words: &str| {
-        let ran = folder.run(arguments);
-        assert!(ran.status == 2 && ran.notes.contains(words), "{arguments:?}: {}", ran.notes);
+    let assert_fails = |arguments: &[&str], words: &str| {
+        let outcome = folder.run(arguments);
+        assert!(outcome.status == 2 && outcome.notes.contains(words), "{arguments:?}: {}", outcome.notes);
     };
-    fails(&["check", "--baseline", "known.txt", "a.f90"], "not a baseline");
-    fails(&["check", "--baseline", "none.txt", "a.f90"], "cannot read");
-    fails(&["check", "--write-baseline", "a.f90"], "--baseline");
-    fails(&["check", "--baseline", "new.txt", "--write-baseline", "a.f90", "missing.f90"], "was not written");
+    assert_fails(&["check", "--baseline", "known.txt", "a.f90"], "not a baseline");
+    assert_fails(&["check", "--baseline", "none.txt", "a.f90"], "cannot read");
+    assert_fails(&["check", "--write-baseline", "a.f90"], "--baseline");
+    assert_fails(&["check", "--baseline", "new.txt", "--write-baseline", "a.f90", "missing.f90"], "was not written");
     assert!(!folder.path("new.txt").exists());
 }
 
@@ -133,8 +135,8 @@ fn a_configured_baseline_keeps_the_entries_that_a_run_did_not_check() {
     };
     for arguments in [&["lint"][..], &["lint", "a.f90"], &["lint", "--select", "A"], &["shapes"]] {
         assert_eq!(write(arguments), 2, "{arguments:?}");
-        let ran = folder.run_in("src", arguments);
-        assert!(ran.status == 0 && !ran.notes.contains("no longer found"), "{}", ran.notes);
+        let outcome = folder.run_in("src", arguments);
+        assert!(outcome.status == 0 && !outcome.notes.contains("no longer found"), "{}", outcome.notes);
     }
     assert_eq!(folder.run(&["lint", "--baseline", "none"]).status, 1);
     fs::write(folder.path("src/a.f90"), KERNEL).unwrap();
@@ -146,8 +148,8 @@ fn a_configured_baseline_keeps_the_entries_that_a_run_did_not_check() {
 fn a_configuration_cannot_direct_the_baseline_at_another_file() {
     for (file, words) in [("../known.txt", "outside"), (".git/config", "hidden"), ("a.f90", "not a baseline")] {
         let folder = Folder::with(&[("code/a.f90", KERNEL), ("code/camfort.toml", &format!("baseline = '{file}'"))]);
-        let ran = folder.run_in("code", &["lint", "--write-baseline"]);
-        assert!(ran.status == 2 && ran.notes.contains(words), "{file}: {}", ran.notes);
+        let outcome = folder.run_in("code", &["lint", "--write-baseline"]);
+        assert!(outcome.status == 2 && outcome.notes.contains(words), "{file}: {}", outcome.notes);
         assert_eq!(folder.text("code/a.f90"), KERNEL);
     }
 }
@@ -156,8 +158,8 @@ fn a_configuration_cannot_direct_the_baseline_at_another_file() {
 fn fixing_skips_findings_in_the_baseline() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
     folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "a.f90"]);
-    let ran = folder.run(&["check", "--fix", "--baseline", "known.txt", "a.f90"]);
-    assert!(ran.status == 0 && ran.notes.contains("nothing to fix"), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--fix", "--baseline", "known.txt", "a.f90"]);
+    assert!(outcome.status == 0 && outcome.notes.contains("nothing to fix"), "{}", outcome.notes);
     assert_eq!(folder.text("a.f90"), wrong());
 }
 
@@ -174,9 +176,9 @@ fn repository(change: impl Fn(&Folder)) -> Folder {
 
 /// Returns the locations of the findings that `v1` does not have.
 fn since(folder: &Folder) -> Vec<String> {
-    let ran = folder.run(&["check", "--format", "concise", "--since", "v1", "src"]);
-    assert_ne!(ran.status, 2, "{}", ran.notes);
-    ran.output.lines().map(|line| line.split(": ").next().unwrap().to_owned()).collect()
+    let outcome = folder.run(&["check", "--format", "concise", "--since", "v1", "src"]);
+    assert_ne!(outcome.status, 2, "{}", outcome.notes);
+    outcome.output.lines().map(|line| line.split(": ").next().unwrap().to_owned()).collect()
 }
 
 #[test]
@@ -196,7 +198,7 @@ fn only_changes_since_a_revision_are_reported() {
     }
     // A file that is not in the revision is new, whether or not git tracks it.
     let folder = repository(|folder| fs::write(folder.path("src/b.f90"), called("other", &wrong())).unwrap());
-    assert!(since(&folder).iter().all(|place| place.starts_with("src/b.f90")) && since(&folder).len() == 1);
+    assert!(since(&folder).iter().all(|location| location.starts_with("src/b.f90")) && since(&folder).len() == 1);
     git(&folder, ".", &["add", "."], "");
     assert_eq!(since(&folder).len(), 1);
 }
@@ -226,10 +228,10 @@ end subroutine
 #[test]
 fn a_revision_that_can_t_be_read_fails_the_run() {
     let folder = repository(|_| {});
-    let ran = folder.run(&["check", "--since", "v9", "src"]);
-    assert!(ran.status == 2 && ran.notes.contains("not a revision of the repository"), "{}", ran.notes);
-    let ran = Folder::with(&[("a.f90", KERNEL)]).run(&["check", "--since", "v1", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("not in a git repository"), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--since", "v9", "src"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("not a revision of the repository"), "{}", outcome.notes);
+    let outcome = Folder::with(&[("a.f90", KERNEL)]).run(&["check", "--since", "v1", "a.f90"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("not in a git repository"), "{}", outcome.notes);
 }
 
 #[test]
@@ -246,32 +248,32 @@ fn rules_are_selected_by_code_name_and_beginning() {
     assert_eq!(status(&[]), 0);
     assert_eq!(status(&["--select", "S"]), 0);
     assert_eq!(status(&["--select", "S010"]), 1);
-    let ran = folder.run(&["check", "--select", "S0100", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("did you mean 'S010'?"), "{}", ran.notes);
-    let ran = folder.run(&["check", "--ignore", "Z", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("unknown rule 'Z'"), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--select", "S0100", "a.f90"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("did you mean 'S010'?"), "{}", outcome.notes);
+    let outcome = folder.run(&["check", "--ignore", "Z", "a.f90"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("unknown rule 'Z'"), "{}", outcome.notes);
 }
 
 #[test]
 fn findings_need_not_fail_the_run() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
-    let ran = folder.run(&["check", "--exit-zero", "a.f90"]);
-    assert!(ran.status == 0 && ran.output.contains("S010"));
+    let outcome = folder.run(&["check", "--exit-zero", "a.f90"]);
+    assert!(outcome.status == 0 && outcome.output.contains("S010"));
     assert_eq!(folder.run(&["check", "--exit-zero", "missing.f90"]).status, 2);
 }
 
 #[test]
 fn output_can_go_to_a_file() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
-    let plain = folder.run(&["check", "--format", "json", "a.f90"]);
-    let ran = folder.run(&["check", "--format", "json", "--output-file", "out.json", "a.f90"]);
-    assert_eq!((ran.status, ran.output.as_str()), (1, ""));
-    assert_eq!(folder.text("out.json"), plain.output);
-    let ran = folder.run(&["check", "--output-file", "none/out.json", "a.f90"]);
-    assert!(ran.status == 2 && ran.notes.contains("cannot write"), "{}", ran.notes);
+    let reference_run = folder.run(&["check", "--format", "json", "a.f90"]);
+    let outcome = folder.run(&["check", "--format", "json", "--output-file", "out.json", "a.f90"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (1, ""));
+    assert_eq!(folder.text("out.json"), reference_run.output);
+    let outcome = folder.run(&["check", "--output-file", "none/out.json", "a.f90"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("cannot write"), "{}", outcome.notes);
     // A run that cannot start leaves the existing output file unchanged.
     folder.run(&["check", "--output-file", "out.json", "--exclude", "[", "a.f90"]);
-    assert_eq!(folder.text("out.json"), plain.output);
+    assert_eq!(folder.text("out.json"), reference_run.output);
 }
 
 #[test]
@@ -291,10 +293,10 @@ fn the_files_of_a_run_are_shown_without_reading_them() {
         ("src/old.f90", KERNEL),
         ("src/notes.txt", ""),
     ]);
-    let ran = folder.run(&["infer", "--show-files", "--exclude", "old.f90", "src"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, "src/a.f90\n"));
+    let outcome = folder.run(&["infer", "--show-files", "--exclude", "old.f90", "src"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, "src/a.f90\n"));
     assert_eq!(
-        ran.notes,
+        outcome.notes,
         "note: 'src/.hidden' is skipped: hidden\nnote: 'src/build' is skipped: a build directory\n\
          note: 'src/old.f90' is skipped: excluded\n"
     );
@@ -308,8 +310,8 @@ fn inference_is_narrowed_to_a_procedure_lines_or_an_array() {
     let text = format!("{KERNEL}{}", called("other", &two));
     let folder = Folder::with(&[("a.f90", &text)]);
     let report = |arguments: &[&str]| {
-        let ran = folder.run(&[&["infer", "--report", "--format", "concise", "a.f90"], arguments].concat());
-        ran.output.lines().map(|line| line.split(": ").next().unwrap().to_owned()).collect::<Vec<_>>()
+        let outcome = folder.run(&[&["infer", "--report", "--format", "concise", "a.f90"], arguments].concat());
+        outcome.output.lines().map(|line| line.split(": ").next().unwrap().to_owned()).collect::<Vec<_>>()
     };
     assert_eq!(report(&[]), ["a.f90:5:5", "a.f90:12:5", "a.f90:12:5"]);
     assert_eq!(report(&["--procedure", "STEP"]), ["a.f90:5:5"]);
@@ -328,8 +330,8 @@ fn inference_is_narrowed_to_a_procedure_lines_or_an_array() {
 fn an_array_that_shares_its_specification_is_specified_alone() {
     let shared = KERNEL.replace("a(i) + a(i-1)", "a(i) + c(i)").replace("b(n)", "b(n), c(n)");
     let folder = Folder::with(&[("a.f90", &shared)]);
-    let ran = folder.run(&["infer", "--all", "--report", "--format", "concise", "--array", "c", "a.f90"]);
-    assert_eq!(ran.output, "a.f90:5:5: stencil readOnce, pointed(dim=1) :: c\n");
+    let outcome = folder.run(&["infer", "--all", "--report", "--format", "concise", "--array", "c", "a.f90"]);
+    assert_eq!(outcome.output, "a.f90:5:5: stencil readOnce, pointed(dim=1) :: c\n");
 }
 
 #[test]
@@ -338,8 +340,8 @@ fn long_lines_are_broken_as_the_configuration_says_and_mean_the_same() {
         .replace("a(n), b(n)", "a(n,n), b(n,n)")
         .replace("b(i) = a(i) + a(i-1)", "b(i,i) = a(i,i+1) + a(i-1,i) + a(i+1,i)");
     let folder = Folder::with(&[("a.f90", &star), ("camfort.toml", "line-length = 60\n")]);
-    let ran = folder.run(&["infer", "a.f90"]);
-    assert_eq!(ran.status, 0, "{}", ran.notes);
+    let outcome = folder.run(&["infer", "a.f90"]);
+    assert_eq!(outcome.status, 0, "{}", outcome.notes);
     let text = folder.text("a.f90");
     assert!(text.contains(" &\n    != & "), "{text}");
     assert!(text.lines().all(|line| line.len() <= 60), "{text}");

@@ -76,8 +76,8 @@ fn wrong_statements_of_axes_are_refused() {
         ("[axes]\nx = [\"nx\"]\ny = [\"g%NX\"]\n", "camfort.toml:3:6: 'nx' is already on axis 'x'"),
         ("[axes]\nx = [\"nx+1\"]\n", "'nx+1' is not the name of a variable"),
     ] {
-        let ran = Folder::with(&[("a.f90", "end\n"), ("camfort.toml", config)]).run(&["lint"]);
-        assert!(ran.status == 2 && ran.notes.contains(message), "{}", ran.notes);
+        let outcome = Folder::with(&[("a.f90", "end\n"), ("camfort.toml", config)]).run(&["lint"]);
+        assert!(outcome.status == 2 && outcome.notes.contains(message), "{}", outcome.notes);
     }
 }
 

@@ -40,8 +40,8 @@ fn package() -> Folder {
     folder
 }
 
-fn printed(ran: &Ran) -> String {
-    format!("{}{}", ran.output, ran.notes)
+fn printed(outcome: &Ran) -> String {
+    format!("{}{}", outcome.output, outcome.notes)
 }
 
 #[test]
@@ -56,28 +56,28 @@ fn outside_text_is_in_no_output() {
         &["survey"],
     ];
     for command in commands {
-        let ran = folder.run(&[command, &["pkg"]].concat());
-        let text = printed(&ran);
+        let outcome = folder.run(&[command, &["pkg"]].concat());
+        let text = printed(&outcome);
         assert!(!text.contains("hunter2"), "{command:?}: {text}");
         assert!(text.contains("symbolic link"), "{command:?}: {text}");
     }
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"] {
-        let ran = folder.run(&["check", "--require", "all", "pkg", "-v", "--format", format]);
-        let text = printed(&ran);
+        let outcome = folder.run(&["check", "--require", "all", "pkg", "-v", "--format", format]);
+        let text = printed(&outcome);
         assert!(!text.contains("hunter2"), "{format}: {text}");
         assert!(format == "full" || text.contains("outside the input paths"), "{format}: {text}");
     }
     for file in ["relative.f90", "directive.F90", "through_link.f90", "absolute.f90", "by_configuration.f90"] {
         let path = format!("pkg/{file}");
         for phase in ["statements", "tree", "unparse", "names", "flow", "computations"] {
-            let ran = folder.run(&["debug", phase, &path]);
-            assert!(!printed(&ran).contains("hunter2"), "{phase} {file}: {}", printed(&ran));
+            let outcome = folder.run(&["debug", phase, &path]);
+            assert!(!printed(&outcome).contains("hunter2"), "{phase} {file}: {}", printed(&outcome));
         }
-        let ran = folder.run(&["check", "-v", &path]);
+        let outcome = folder.run(&["check", "-v", &path]);
         assert!(
-            printed(&ran).contains("F003") && printed(&ran).contains("outside the input paths"),
+            printed(&outcome).contains("F003") && printed(&outcome).contains("outside the input paths"),
             "{file}: {}",
-            printed(&ran)
+            printed(&outcome)
         );
     }
 }
@@ -85,22 +85,22 @@ fn outside_text_is_in_no_output() {
 #[test]
 fn the_project_and_the_named_paths_are_read() {
     let folder = package();
-    let sees = |arguments: &[&str], text: &str| {
-        let ran = folder.run(&[&["check", "-v", "--format", "concise"], arguments].concat());
-        printed(&ran).contains(text)
+    let output_contains = |arguments: &[&str], text: &str| {
+        let outcome = folder.run(&[&["check", "-v", "--format", "concise"], arguments].concat());
+        printed(&outcome).contains(text)
     };
     // The project is the nearest directory upward with a camfort.toml.
-    assert!(sees(&["pkg/src/a.f90"], "own.inc:1:1"));
-    assert!(sees(&["-I", ".", "pkg/relative.f90"], "secret.inc:1:1"));
-    assert!(sees(&["-I", ".", "pkg/absolute.f90"], "secret.inc:1:1"));
-    assert!(sees(&["--config", "pkg/camfort.toml", "pkg/by_configuration.f90"], "secret.inc:1:1"));
-    assert!(sees(&["pkg/relative.f90", "other"], "outside the input paths"));
-    assert!(sees(&["pkg/relative.f90", "secret.f90"], "secret.inc:1:1"));
-    assert!(sees(&["pkg/linked.f90"], "symbolic link"), "naming a link does not name its target");
+    assert!(output_contains(&["pkg/src/a.f90"], "own.inc:1:1"));
+    assert!(output_contains(&["-I", ".", "pkg/relative.f90"], "secret.inc:1:1"));
+    assert!(output_contains(&["-I", ".", "pkg/absolute.f90"], "secret.inc:1:1"));
+    assert!(output_contains(&["--config", "pkg/camfort.toml", "pkg/by_configuration.f90"], "secret.inc:1:1"));
+    assert!(output_contains(&["pkg/relative.f90", "other"], "outside the input paths"));
+    assert!(output_contains(&["pkg/relative.f90", "secret.f90"], "secret.inc:1:1"));
+    assert!(output_contains(&["pkg/linked.f90"], "symbolic link"), "naming a link does not name its target");
     std::fs::remove_file(folder.path("pkg/camfort.toml")).unwrap();
     std::fs::create_dir(folder.path(".git")).unwrap();
-    assert!(sees(&["pkg/relative.f90"], "secret.inc:1:1"));
-    assert!(sees(&["pkg"], "pkg/linked.f90:2:1"));
+    assert!(output_contains(&["pkg/relative.f90"], "secret.inc:1:1"));
+    assert!(output_contains(&["pkg"], "pkg/linked.f90:2:1"));
 }
 
 #[test]
@@ -110,11 +110,11 @@ fn links_of_the_system_are_followed() {
     symlink("../secret.inc", folder.path("system/mpif.h")).unwrap();
     std::fs::write(folder.path("pkg/mpi.f90"), "program p\ninclude 'mpif.h'\nend\n").unwrap();
     symlink("../../secret.inc", folder.path("pkg/src/mpif.h")).unwrap();
-    let of =
+    let output_with =
         |directory: &str| printed(&folder.run(&["check", "-v", "--format", "concise", "-I", directory, "pkg/mpi.f90"]));
-    assert!(of("system").contains("mpif.h:1:1"), "{}", of("system"));
+    assert!(output_with("system").contains("mpif.h:1:1"), "{}", output_with("system"));
     // A directory inside the package is untrusted, because it may have been shipped with the package.
-    assert!(of("pkg/src").contains("outside the input paths"), "{}", of("pkg/src"));
+    assert!(output_with("pkg/src").contains("outside the input paths"), "{}", output_with("pkg/src"));
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn a_configuration_that_is_a_link_is_named_or_refused() {
     std::fs::remove_file(folder.path("pkg/camfort.toml")).unwrap();
     std::fs::write(folder.path("secret.toml"), "hunter2 = 1\n").unwrap();
     symlink("../secret.toml", folder.path("pkg/camfort.toml")).unwrap();
-    let ran = folder.run(&["check", "pkg"]);
-    assert_eq!(ran.status, 2, "{}", printed(&ran));
-    assert!(!printed(&ran).contains("hunter2") && ran.notes.contains("--config"), "{}", printed(&ran));
+    let outcome = folder.run(&["check", "pkg"]);
+    assert_eq!(outcome.status, 2, "{}", printed(&outcome));
+    assert!(!printed(&outcome).contains("hunter2") && outcome.notes.contains("--config"), "{}", printed(&outcome));
 }

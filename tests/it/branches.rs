@@ -13,8 +13,8 @@ fn shapes(files: &[(&str, &str)], options: &[&str]) -> Ran {
 }
 
 /// Returns the condition that each finding states, or its severity if it states none.
-fn conditions(ran: &Ran) -> Vec<&str> {
-    let lines = ran.output.lines();
+fn conditions(outcome: &Ran) -> Vec<&str> {
+    let lines = outcome.output.lines();
     lines
         .map(|line| line.split_once("This occurs when ").map_or(line.split(' ').nth(2).unwrap(), |parts| parts.1))
         .collect()
@@ -33,18 +33,18 @@ fn conditions_are_solved() {
         ("#ifndef A\n#undef B\n#endif\n#ifdef B", "A and B are defined"),
         ("#if defined B && !defined A\n#error choose\n#endif\n#ifdef B", "B and A are defined"),
     ] {
-        let ran = shapes(&[("p.F90", &program(&format!("{condition}\n  a(5) = 1\n#endif")))], &[]);
-        assert_eq!((conditions(&ran), ran.status), (vec![expected], 0), "{condition}");
-        assert!(ran.notes.contains("100 % analysed\n"), "{condition}: {}", ran.notes);
+        let outcome = shapes(&[("p.F90", &program(&format!("{condition}\n  a(5) = 1\n#endif")))], &[]);
+        assert_eq!((conditions(&outcome), outcome.status), (vec![expected], 0), "{condition}");
+        assert!(outcome.notes.contains("100 % analysed\n"), "{condition}: {}", outcome.notes);
     }
 }
 
 #[test]
 fn branches_that_cannot_be_built_are_counted() {
     for condition in ["#if 0", "#if defined A && !defined A", "#define N 2\n#if N == 3", "#ifdef A\n#error no"] {
-        let ran = shapes(&[("p.F90", &program(&format!("{condition}\n  a(5) = 1\n#endif")))], &[]);
-        assert_eq!(ran.output, "", "{condition}");
-        assert!(ran.notes.contains("(1 line is in branches that no configuration reaches)"), "{}", ran.notes);
+        let outcome = shapes(&[("p.F90", &program(&format!("{condition}\n  a(5) = 1\n#endif")))], &[]);
+        assert_eq!(outcome.output, "", "{condition}");
+        assert!(outcome.notes.contains("(1 line is in branches that no configuration reaches)"), "{}", outcome.notes);
     }
 }
 
@@ -80,22 +80,22 @@ fn a_fault_outside_the_branch_that_causes_it_names_that_branch() {
 #[test]
 fn a_macro_that_only_has_to_be_defined_gets_no_value() {
     let text = "program p\n#ifdef NX\n  real :: a(NX)\n  a(3) = 1\n#endif\nend\n";
-    let ran = shapes(&[("p.F90", text)], &[]);
-    assert_eq!(ran.output, "");
-    assert!(ran.notes.contains("100 % analysed"), "{}", ran.notes);
+    let outcome = shapes(&[("p.F90", text)], &[]);
+    assert_eq!(outcome.output, "");
+    assert!(outcome.notes.contains("100 % analysed"), "{}", outcome.notes);
 }
 
 #[test]
 fn options_are_overridden_but_guards_and_derived_macros_are_not() {
     let header = "#ifndef OPTIONS_H\n#define OPTIONS_H\n#define DRAG\n#undef TIDES\n#undef WAVES\n\
         #ifdef TIDES\n#define FORCING\n#endif\n#endif\n";
-    let found = |condition: &str| {
+    let conditions_for = |condition: &str| {
         let text = format!("#include \"options.h\"\n{}", program(&format!("{condition}\n  a(5) = 1\n#endif")));
         conditions(&shapes(&[("p.F90", &text), ("options.h", header)], &[])).join(", ")
     };
-    assert_eq!(found("#ifndef DRAG"), "DRAG is not defined");
-    assert_eq!(found("#ifndef OPTIONS_H"), "");
-    assert_eq!(found("#if defined TIDES && !defined FORCING"), "");
+    assert_eq!(conditions_for("#ifndef DRAG"), "DRAG is not defined");
+    assert_eq!(conditions_for("#ifndef OPTIONS_H"), "");
+    assert_eq!(conditions_for("#if defined TIDES && !defined FORCING"), "");
 }
 
 #[test]
@@ -107,8 +107,8 @@ fn a_size_that_differs_between_the_branches_of_a_module_is_unknown() {
     ] {
         let module = format!("module m\n{sizes}\n  real :: a(n), b(4)\nend module\n");
         let header = "#ifdef BIG\n#define SIZE 50\n#else\n#define SIZE 5\n#endif\n";
-        let ran = shapes(&[("p.F90", user), ("m.F90", &module), ("size.h", header)], &[]);
-        assert!(ran.output.lines().count() == 1 && ran.output.contains("p.F90:5:"), "{}", ran.output);
+        let outcome = shapes(&[("p.F90", user), ("m.F90", &module), ("size.h", header)], &[]);
+        assert!(outcome.output.lines().count() == 1 && outcome.output.contains("p.F90:5:"), "{}", outcome.output);
     }
 }
 
@@ -116,16 +116,16 @@ fn a_size_that_differs_between_the_branches_of_a_module_is_unknown() {
 fn a_callee_is_only_used_if_the_configuration_does_not_change_it() {
     let callee = |size: &str| format!("module m\ncontains\nsubroutine fill(x)\n{size}\n  x = 0\nend subroutine\nend\n");
     let user = "program p\n  use m\n  real :: a(4)\n#ifdef SMALL\n  call fill(a)\n#endif\nend\n";
-    let found = |size: &str| conditions(&shapes(&[("p.F90", user), ("m.F90", &callee(size))], &[])).join(", ");
-    assert_eq!(found("  real :: x(8)"), "SMALL is defined");
-    assert_eq!(found("#ifdef SMALL\n  real :: x(4)\n#else\n  real :: x(8)\n#endif"), "");
+    let conditions_for = |size: &str| conditions(&shapes(&[("p.F90", user), ("m.F90", &callee(size))], &[])).join(", ");
+    assert_eq!(conditions_for("  real :: x(8)"), "SMALL is defined");
+    assert_eq!(conditions_for("#ifdef SMALL\n  real :: x(4)\n#else\n  real :: x(8)\n#endif"), "");
 }
 
 #[test]
 fn a_file_that_only_a_branch_includes_is_quoted() {
     let files = [("p.F90", &*program("#ifdef A\n#include \"step.h\"\n#endif")), ("step.h", "  a(5) = 1.5\n")];
-    let ran = Folder::with(&files).run(&["shapes"]);
-    assert!(ran.output.contains("step.h:1:") && ran.output.contains("a(5) = 1.5"), "{}", ran.output);
+    let outcome = Folder::with(&files).run(&["shapes"]);
+    assert!(outcome.output.contains("step.h:1:") && outcome.output.contains("a(5) = 1.5"), "{}", outcome.output);
 }
 
 #[test]
@@ -162,8 +162,8 @@ end subroutine
 #[test]
 fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     let folder = Folder::with(&[("s.F90", SCHEMES), ("smooth.h", "do i = 1, n\n  b(i) = a(i-1) + a(i)\nend do\n")]);
-    let why = folder.run(&["infer", "--report", "--why"]);
-    assert_eq!(why.output.matches("configurations-differ").count(), 1, "{}", why.output);
+    let report = folder.run(&["infer", "--report", "--why"]);
+    assert_eq!(report.output.matches("configurations-differ").count(), 1, "{}", report.output);
     assert_eq!(folder.run(&["infer"]).status, 0);
     let comment = "    != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(folder.text("s.F90"), SCHEMES.replace("    c(i)", &format!("{comment}    c(i)")));
@@ -180,24 +180,24 @@ fn a_specification_is_not_rewritten_for_one_configuration() {
     let comment = "    != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     let text = SCHEMES.replace("    b(i)", &format!("{comment}    b(i)"));
     let folder = Folder::with(&[("s.F90", &text), ("smooth.h", "")]);
-    let ran = folder.run(&["check", "--fix", "--fix-specs"]);
-    assert!(ran.status == 1 && ran.output.contains("when AHEAD is defined"), "{}", ran.output);
+    let outcome = folder.run(&["check", "--fix", "--fix-specs"]);
+    assert!(outcome.status == 1 && outcome.output.contains("when AHEAD is defined"), "{}", outcome.output);
     assert_eq!(folder.text("s.F90"), text);
 }
 
 #[test]
 fn a_specification_that_no_configuration_reaches_is_an_error() {
     let text = SCHEMES.replace("#ifdef AHEAD\n", "#if 0\n    != stencil readOnce, pointed(dim=1) :: a\n");
-    let ran = Folder::with(&[("s.F90", &text), ("smooth.h", "")]).run(&["check", "--format", "concise"]);
-    assert_eq!((ran.output.matches("S009").count(), ran.status), (1, 1));
+    let outcome = Folder::with(&[("s.F90", &text), ("smooth.h", "")]).run(&["check", "--format", "concise"]);
+    assert_eq!((outcome.output.matches("S009").count(), outcome.status), (1, 1));
 }
 
 #[test]
 fn survey_counts_each_computation_once() {
     let folder = Folder::with(&[("s.F90", SCHEMES), ("smooth.h", "")]);
     let rows = |options: &[&str]| folder.run(&[&["survey", "--format", "csv", "."], options].concat());
-    let (all, primary) = (rows(&[]), rows(&["--primary-only"]));
-    assert!(all.output.contains(",sizes,assignments,2,") && primary.output.contains(",sizes,assignments,1,"));
+    let (all_branches, primary) = (rows(&[]), rows(&["--primary-only"]));
+    assert!(all_branches.output.contains(",sizes,assignments,2,") && primary.output.contains(",sizes,assignments,1,"));
     assert!(primary.notes.contains("in inactive preprocessor branches"), "{}", primary.notes);
 }
 
@@ -210,26 +210,27 @@ fn guard_finds_a_stale_use_in_a_branch() {
         )
     };
     let folder = Folder::with(&[("old/s.F90", &text("n,m", "i,j")), ("new/s.F90", &text("m,n", "j,i"))]);
-    let ran = folder.run(&["guard", "--base", "old", "new", "--format", "concise"]);
-    assert!(ran.status == 1 && ran.output.contains("s.F90:7:"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["guard", "--base", "old", "new", "--format", "concise"]);
+    assert!(outcome.status == 1 && outcome.output.contains("s.F90:7:"), "{}{}", outcome.output, outcome.notes);
     assert_eq!(folder.run(&["guard", "--base", "old", "new", "--primary-only"]).status, 0);
 }
 
 #[test]
 fn a_branch_may_have_continuation_lines_that_need_free_form() {
     let continued = |next: &str| format!("{:72}&\n{next}\n", "      x = 1 +");
-    let (both, free) = (continued("     &    2"), continued("          2"));
-    let text = format!("#include \"note.h\"\n      program p\n{both}#ifdef A\n{free}#endif\n      end\n");
-    let ran = shapes(&[("p.F", &text), ("note.h", "      Choose - an application.\n")], &["--select", "F001"]);
-    assert!(ran.output.lines().count() == 1 && ran.output.starts_with("note.h:1:"), "{}", ran.output);
+    let (dual_form, free) = (continued("     &    2"), continued("          2"));
+    let text = format!("#include \"note.h\"\n      program p\n{dual_form}#ifdef A\n{free}#endif\n      end\n");
+    let outcome = shapes(&[("p.F", &text), ("note.h", "      Choose - an application.\n")], &["--select", "F001"]);
+    assert!(outcome.output.lines().count() == 1 && outcome.output.starts_with("note.h:1:"), "{}", outcome.output);
 }
 
 #[test]
 fn comments_in_a_file_for_both_forms_are_valid_in_both() {
     let statement = |next: &str| format!("{:72}&\n{next}\n", "        b(i) = a(i) +");
-    let (both, free) = (statement("     &    a(i-1)"), statement("          a(i+1)"));
+    let (dual_form, free) = (statement("     &    a(i-1)"), statement("          a(i+1)"));
     let head = "      subroutine s(a, b)\n      real a(9), b(9)\n      do i = 2, 8\n";
-    let folder = Folder::with(&[("s.F", &format!("{head}{both}#ifdef A\n{free}#endif\n      end do\n      end\n"))]);
+    let folder =
+        Folder::with(&[("s.F", &format!("{head}{dual_form}#ifdef A\n{free}#endif\n      end do\n      end\n"))]);
     assert_eq!(folder.run(&["infer"]).status, 0);
     assert_eq!(folder.text("s.F").matches("\n!= stencil").count(), 2, "{}", folder.text("s.F"));
 }

@@ -19,9 +19,14 @@ fn the_nearest_header_is_used_and_one_warning_names_the_others() {
         ("ocean/inc/size.h", "#define N 4\n"),
         ("ice/size.h", "#define N 9\n"),
     ]);
-    let ran = shapes(&folder, &[]);
-    assert_eq!((ran.output.matches("A004").count(), ran.output.matches("F008").count()), (2, 1), "{}", ran.output);
-    assert!(ran.output.contains("'ice/size.h'") && ran.output.contains("-I ocean/inc"), "{}", ran.output);
+    let outcome = shapes(&folder, &[]);
+    assert_eq!(
+        (outcome.output.matches("A004").count(), outcome.output.matches("F008").count()),
+        (2, 1),
+        "{}",
+        outcome.output
+    );
+    assert!(outcome.output.contains("'ice/size.h'") && outcome.output.contains("-I ocean/inc"), "{}", outcome.output);
     assert_eq!(shapes(&folder, &["-I", "ice"]).output, "");
     assert_eq!(shapes(&folder, &["--exclude", "inc"]).output, "");
 }
@@ -29,8 +34,8 @@ fn the_nearest_header_is_used_and_one_warning_names_the_others() {
 #[test]
 fn copies_of_a_header_give_no_warning() {
     let folder = Folder::with(&[("src/a.F90", MAIN), ("one/size.h", "#define N 4\n"), ("two/size.h", "#define N 4\n")]);
-    let ran = shapes(&folder, &[]);
-    assert!(ran.output.lines().count() == 1 && ran.output.contains("A004"), "{}", ran.output);
+    let outcome = shapes(&folder, &[]);
+    assert!(outcome.output.lines().count() == 1 && outcome.output.contains("A004"), "{}", outcome.output);
 }
 
 #[test]
@@ -71,9 +76,9 @@ fn source_forms_come_from_the_database() {
         assert_eq!(shapes(&with_command("a.f", &long, options), &[]).status, 1, "{options}");
     }
     // In fixed form the second line is a comment.
-    let either = "      real c(4)\nc(5) = 1\n      end\n";
+    let ambiguous_source = "      real c(4)\nc(5) = 1\n      end\n";
     for (options, status) in [("-ffree-form", 1), ("-free", 1), ("-Mfree", 1), ("-f free", 1), ("-ffixed-form", 0)] {
-        assert_eq!(shapes(&with_command("a.f", either, options), &[]).status, status, "{options}");
+        assert_eq!(shapes(&with_command("a.f", ambiguous_source, options), &[]).status, status, "{options}");
     }
 }
 
@@ -85,19 +90,19 @@ fn a_malformed_database_is_an_error_with_its_position() {
         ("[\n  {\"directory\": \".\", \"file\": \"a.F90\"}\n]", "neither 'command' nor 'arguments'"),
         ("{}", "compile_commands.json:1:1: invalid type"),
     ] {
-        let ran = shapes(&Folder::with(&[("a.F90", MAIN), ("compile_commands.json", text)]), &[]);
-        assert!(ran.status == 2 && ran.notes.contains(message), "{}", ran.notes);
+        let outcome = shapes(&Folder::with(&[("a.F90", MAIN), ("compile_commands.json", text)]), &[]);
+        assert!(outcome.status == 2 && outcome.notes.contains(message), "{}", outcome.notes);
     }
-    let ran = shapes(&Folder::with(&[("a.F90", MAIN)]), &["--compile-commands", "other.json"]);
-    assert!(ran.status == 2 && ran.notes.contains("cannot read 'other.json'"), "{}", ran.notes);
+    let outcome = shapes(&Folder::with(&[("a.F90", MAIN)]), &["--compile-commands", "other.json"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("cannot read 'other.json'"), "{}", outcome.notes);
 }
 
 #[test]
 fn entries_for_missing_files_are_counted() {
     let entry = |file| json!({ "directory": ".", "file": file, "arguments": ["fc", "-DN=4"] });
     let database = json!([entry("gone.F90"), entry("a.F90"), entry("also_gone.f")]).to_string();
-    let ran = shapes(&Folder::with(&[("a.F90", MAIN), ("size.h", ""), ("compile_commands.json", &database)]), &[]);
-    assert!(ran.status == 1 && ran.notes.contains("skipped 2 entries for missing files"), "{}", ran.notes);
+    let outcome = shapes(&Folder::with(&[("a.F90", MAIN), ("size.h", ""), ("compile_commands.json", &database)]), &[]);
+    assert!(outcome.status == 1 && outcome.notes.contains("skipped 2 entries for missing files"), "{}", outcome.notes);
 }
 
 #[test]
@@ -120,8 +125,8 @@ fn the_include_directory_of_an_fpm_package_settles_an_ambiguity() {
         ("config/large/size.h", "#define N 9\n"),
         ("config/small/size.h", "#define N 4\n"),
     ]);
-    let ran = shapes(&folder, &[]);
-    assert!(ran.output.lines().count() == 1 && ran.output.contains("A004"), "{}", ran.output);
+    let outcome = shapes(&folder, &[]);
+    assert!(outcome.output.lines().count() == 1 && outcome.output.contains("A004"), "{}", outcome.output);
 }
 
 #[test]

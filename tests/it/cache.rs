@@ -249,12 +249,12 @@ fn an_include_that_a_macro_names_is_noticed_when_it_appears() {
 #[cfg(unix)]
 fn a_refused_link_that_becomes_a_file_is_noticed() {
     let folder = project();
-    let (header, outside) = (folder.path("code/far/away/size.h"), folder.path("size.h"));
-    fs::rename(&header, &outside).unwrap();
-    std::os::unix::fs::symlink(&outside, &header).unwrap();
+    let (header, outside_header) = (folder.path("code/far/away/size.h"), folder.path("size.h"));
+    fs::rename(&header, &outside_header).unwrap();
+    std::os::unix::fs::symlink(&outside_header, &header).unwrap();
     assert_eq!(lint(&folder), Some(0));
     fs::remove_file(&header).unwrap();
-    fs::copy(&outside, &header).unwrap();
+    fs::copy(&outside_header, &header).unwrap();
     assert_eq!(lint(&folder), Some(1));
 }
 

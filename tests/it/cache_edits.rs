@@ -77,9 +77,9 @@ impl EditedProject {
         for _ in 0..count {
             history += &(self.edit(&mut random) + "\n");
             outputs.push(self.compare(&lint, &history));
-            let others: [&[&str]; 4] =
+            let commands: [&[&str]; 4] =
                 [&["lint", "--pedantic"], &["lint", "--pedantic", "--since", "HEAD"], &["shapes", "-v"], &["requires"]];
-            self.compare(others[random.below(4) as usize], &history);
+            self.compare(commands[random.below(4) as usize], &history);
         }
         outputs.windows(2).filter(|pair| pair[0] != pair[1]).count()
     }
@@ -96,14 +96,14 @@ fn edit_line(text: &str, random: &mut Random) -> (String, String) {
     let index = *random.pick(&code);
     let line = lines[index].clone();
     let pattern = Regex::new(if random.chance(60) { r"\b\d+\b" } else { r"\b[a-z]\w{0,3}\b" }).unwrap();
-    let (tokens, others) = (Vec::from_iter(pattern.find_iter(&line)), Vec::from_iter(pattern.find_iter(text)));
+    let (tokens, replacements) = (Vec::from_iter(pattern.find_iter(&line)), Vec::from_iter(pattern.find_iter(text)));
     lines[index] = match random.below(10) {
         0 => String::new(),
         1 => format!("{line}\n{line}"),
         _ if tokens.is_empty() => format!("\n{line}"),
         _ => {
             let old = random.pick(&tokens);
-            [&line[..old.start()], random.pick(&others).as_str(), &line[old.end()..]].concat()
+            [&line[..old.start()], random.pick(&replacements).as_str(), &line[old.end()..]].concat()
         }
     };
     (lines.join("\n") + "\n", format!("{}: {:?} for {line:?}", index + 1, lines[index]))
@@ -272,10 +272,12 @@ fn a_new_caller_in_any_language_raises_a_finding_in_an_unchanged_file() {
     ];
     let project = EditedProject::new(files.map(|(name, text)| (name.to_owned(), text.to_owned())).to_vec());
     let is_reported = || project.compare(&["lint"], "").contains("A004");
-    for (name, without, with) in [("main.f90", "first", "first; call other"), ("window.c", "{}", "{ other_(); }")] {
+    for (name, without_call, with_call) in
+        [("main.f90", "first", "first; call other"), ("window.c", "{}", "{ other_(); }")]
+    {
         assert!(!is_reported());
-        project.replace(name, without, with);
+        project.replace(name, without_call, with_call);
         assert!(is_reported());
-        project.replace(name, with, without);
+        project.replace(name, with_call, without_call);
     }
 }

@@ -146,15 +146,15 @@ const ANALYSES: [(&[&str], &str, bool, &str); 3] = [
 
 /// Returns the rules of the errors that a command reports.
 fn errors(folder: &Folder, command: &[&str]) -> Vec<String> {
-    let ran = folder.run(&[command, &["--format", "json", "."]].concat());
-    let document: Value = serde_json::from_str(&ran.output).unwrap_or_else(|_| panic!("{}", ran.notes));
+    let outcome = folder.run(&[command, &["--format", "json", "."]].concat());
+    let document: Value = serde_json::from_str(&outcome.output).unwrap_or_else(|_| panic!("{}", outcome.notes));
     let errors = document["findings"].as_array().unwrap().iter().filter(|finding| finding["severity"] == "error");
     errors.map(|finding| finding["code"].as_str().unwrap().to_owned()).collect()
 }
 
 #[test]
 fn every_analysis_finds_the_fault_through_every_form() {
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for form in FORMS {
         for (command, fault, is_read, rule) in ANALYSES {
             for value in ["10", "11"] {
@@ -166,12 +166,12 @@ fn every_analysis_finds_the_fault_through_every_form() {
                     ("main.f90", &MAIN.replace("SETUP", form.setup).replace("CALL", &call)),
                     ("run.nml", &format!("&sizes n = {value} /\n")),
                 ]);
-                let found = errors(&folder, command);
-                if found.is_empty() != (value == "10") || found.iter().any(|code| !code.starts_with(rule)) {
-                    wrong.push(format!("{} with {value}, {}: {found:?}", form.name, command[0]));
+                let codes = errors(&folder, command);
+                if codes.is_empty() != (value == "10") || codes.iter().any(|code| !code.starts_with(rule)) {
+                    failures.push(format!("{} with {value}, {}: {codes:?}", form.name, command[0]));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

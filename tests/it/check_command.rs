@@ -16,14 +16,18 @@ const WRONG: &str = "!= stencil readOnce, forward(depth=1, dim=1) :: a";
 fn the_exit_status_says_whether_all_hold() {
     let folder =
         Folder::with(&[("right.f90", &specified(RIGHT)), ("wrong.f90", &specified(WRONG)), ("none.f90", KERNEL)]);
-    let ran = folder.run(&["check", "right.f90"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert_eq!(ran.notes, "1 file, 8 lines; 100 % analysed\n7 statements: 1 specification, all hold\n");
-    let none = folder.run(&["check", "none.f90"]);
-    assert!(none.status == 0 && none.notes.contains("7 statements: 0 specifications\n"), "{}", none.notes);
-    let ran = folder.run(&["check", "."]);
-    assert_eq!(ran.status, 1);
-    assert_eq!(ran.notes, "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n");
+    let outcome = folder.run(&["check", "right.f90"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert_eq!(outcome.notes, "1 file, 8 lines; 100 % analysed\n7 statements: 1 specification, all hold\n");
+    let unspecified_run = folder.run(&["check", "none.f90"]);
+    assert!(
+        unspecified_run.status == 0 && unspecified_run.notes.contains("7 statements: 0 specifications\n"),
+        "{}",
+        unspecified_run.notes
+    );
+    let outcome = folder.run(&["check", "."]);
+    assert_eq!(outcome.status, 1);
+    assert_eq!(outcome.notes, "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n");
     assert_eq!(folder.run(&["check", "missing.f90", "right.f90"]).status, 2);
     assert_eq!(folder.run(&["stencils-check", "right.f90"]).status, 0);
 }
@@ -59,17 +63,21 @@ fn every_solver_gives_the_same_answer() {
 #[test]
 fn fixing_shows_the_change_and_makes_it() {
     let folder = Folder::with(&[("wrong.f90", &specified(WRONG))]);
-    let shown = folder.run(&["check", "--diff", "--fix-specs", "wrong.f90"]);
-    assert_eq!(shown.status, 1);
-    assert!(shown.output.contains(&format!("-    {WRONG}\n+    {RIGHT}\n")), "{}", shown.output);
-    assert!(shown.notes.contains("error[S010]") && shown.notes.ends_with("1 file would be fixed\n"), "{}", shown.notes);
+    let diff_run = folder.run(&["check", "--diff", "--fix-specs", "wrong.f90"]);
+    assert_eq!(diff_run.status, 1);
+    assert!(diff_run.output.contains(&format!("-    {WRONG}\n+    {RIGHT}\n")), "{}", diff_run.output);
+    assert!(
+        diff_run.notes.contains("error[S010]") && diff_run.notes.ends_with("1 file would be fixed\n"),
+        "{}",
+        diff_run.notes
+    );
     assert_eq!(folder.text("wrong.f90"), specified(WRONG));
     let fixed = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
-    assert_eq!((fixed.status, fixed.output.as_str()), (0, shown.output.as_str()));
+    assert_eq!((fixed.status, fixed.output.as_str()), (0, diff_run.output.as_str()));
     assert_eq!(folder.text("wrong.f90"), specified(RIGHT));
-    let again = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
-    assert_eq!((again.status, again.output.as_str()), (0, ""));
-    assert!(again.notes.ends_with("nothing to fix\n"));
+    let second_run = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
+    assert_eq!((second_run.status, second_run.output.as_str()), (0, ""));
+    assert!(second_run.notes.ends_with("nothing to fix\n"));
 }
 
 #[test]
@@ -91,12 +99,13 @@ fn fixing_changes_no_more_than_the_comments() {
 fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
-    let ran = folder.run(&["check", "--fix", "."]);
+    let outcome = folder.run(&["check", "--fix", "."]);
     assert!(
-        ran.notes
+        outcome
+            .notes
             .ends_with("2 findings could be fixed with --fix-specs, which accepts the code as it is\n1 file fixed\n"),
         "{}",
-        ran.notes
+        outcome.notes
     );
     // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
@@ -110,20 +119,20 @@ fn only_safe_fixes_are_applied_by_default() {
 #[test]
 fn code_is_repaired_on_request_if_the_repair_is_unique() {
     let folder = Folder::with(&[("a.f90", &specified(WRONG).replace("a(i-1)", "0*n + a( i - 1 )"))]);
-    let shown = folder.run(&["check", "--diff", "--fix-code", "a.f90"]);
+    let diff_run = folder.run(&["check", "--diff", "--fix-code", "a.f90"]);
     assert!(
-        shown.output.contains("-    b(i) = a(i) + 0*n + a( i - 1 )\n+    b(i) = a(i) + 0*n + a(i+1)\n"),
+        diff_run.output.contains("-    b(i) = a(i) + 0*n + a( i - 1 )\n+    b(i) = a(i) + 0*n + a(i+1)\n"),
         "{}",
-        shown.output
+        diff_run.output
     );
-    let ran = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
-    assert_eq!((ran.status, ran.output), (0, shown.output), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
+    assert_eq!((outcome.status, outcome.output), (0, diff_run.output), "{}", outcome.notes);
     // The code is unchanged if there is no repair, or more than one.
-    let several = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 3, n - 2\n\
+    let ambiguous_source = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 3, n - 2\n\
                    != stencil readOnce, centered(depth=1, dim=1) :: a\n    b(i) = a(i-2) + a(i+2) + a(i)\n  end do\nend\n";
-    let folder = Folder::with(&[("a.f90", several)]);
-    let ran = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
-    assert_eq!((ran.status, folder.text("a.f90").as_str()), (1, several), "{}", ran.output);
+    let folder = Folder::with(&[("a.f90", ambiguous_source)]);
+    let outcome = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
+    assert_eq!((outcome.status, folder.text("a.f90").as_str()), (1, ambiguous_source), "{}", outcome.output);
 }
 
 #[test]
@@ -163,8 +172,8 @@ fn each_fix_is_as_small_as_it_can_be() {
         "    != stencil readOnce, atLeast, {rank_2} :: a\n    ! between\n    != stencil readOnce, atMost, {rank_2} :: a\n"
     );
     assert_eq!(fixed(&bounds, "b(i) = a(i) + a(i-1)"), format!("{rank_1}    ! between\n"));
-    let beside = format!("    != stencil readOnce, {rank_2} :: a\n{rank_1}");
-    assert_eq!(fixed(&beside, "b(i) = a(i) + a(i-1)"), rank_1);
+    let wrong_and_right = format!("    != stencil readOnce, {rank_2} :: a\n{rank_1}");
+    assert_eq!(fixed(&wrong_and_right, "b(i) = a(i) + a(i-1)"), rank_1);
     // Old spellings, duplicates and overlong specifications.
     assert_eq!(
         fixed("    != stencil readOnce, reflexive(dim=1) :: a\n", "b(i) = a(i)"),
@@ -222,25 +231,26 @@ fn missing_specifications_are_inserted_in_order() {
         folder.text("a.f90")
     };
     let fix = ["check", "--require", "all", "--fix", "--fix-specs", "a.f90"];
-    let (c, d) = ("!= stencil readOnce, pointed(dim=1) :: c\n", "!= stencil readOnce, pointed(dim=1) :: d\n");
-    for group in [d.to_owned(), format!("{d}{c}")] {
+    let (comment_c, comment_d) =
+        ("!= stencil readOnce, pointed(dim=1) :: c\n", "!= stencil readOnce, pointed(dim=1) :: d\n");
+    for group in [comment_d.to_owned(), format!("{comment_d}{comment_c}")] {
         assert_eq!(after(&group, &fix), after("", &["infer", "a.f90"]), "{group}");
     }
     // A group is unchanged if it has a trailing comment, intervening lines or its own finding, or is in an included
     // file.
-    for own in [
-        d.replace('\n', " ! mine\n"),
-        format!("{c}! of d\n{d}"),
-        format!("{c}#ifndef X\n{d}#endif\n"),
-        format!("! camfort: allow(S013)\n{}", c.replace("stencil", "access")),
+    for group in [
+        comment_d.replace('\n', " ! mine\n"),
+        format!("{comment_c}! of d\n{comment_d}"),
+        format!("{comment_c}#ifndef X\n{comment_d}#endif\n"),
+        format!("! camfort: allow(S013)\n{}", comment_c.replace("stencil", "access")),
         "include 'c.inc'\n".to_owned(),
     ] {
-        assert_eq!(after(&own, &fix), after(&own, &["infer", "a.f90"]), "{own}");
+        assert_eq!(after(&group, &fix), after(&group, &["infer", "a.f90"]), "{group}");
     }
     // The fix for another finding must not move a specification into a preprocessor branch either.
-    let wrong = format!("{d}#ifndef X\n{}#endif\n", c.replace(":: c", ":: a"));
-    let fixed = after(&wrong, &["check", "--fix", "--fix-specs", "a.f90"]);
-    assert!(fixed.contains(&format!("{d}#ifndef X\n!= stencil readOnce, backward")), "{fixed}");
+    let faulty_group = format!("{comment_d}#ifndef X\n{}#endif\n", comment_c.replace(":: c", ":: a"));
+    let fixed = after(&faulty_group, &["check", "--fix", "--fix-specs", "a.f90"]);
+    assert!(fixed.contains(&format!("{comment_d}#ifndef X\n!= stencil readOnce, backward")), "{fixed}");
 }
 
 #[test]
@@ -265,13 +275,13 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
     let included = format!("#ifdef WIDE\n{}#endif\n", specified(RIGHT));
     let main = "#define WIDE\n#include \"step.F90\"\n#undef WIDE\n#include \"step.F90\"\n#include \"step.inc\"\n";
     let folder = Folder::with(&[("step.F90", &included), ("step.inc", &included), ("main.F90", main)]);
-    let places = |arguments: &[&str]| -> Vec<String> {
-        let ran = folder.run(&[&["check", "--primary-only", "--format", "concise", "-q"], arguments].concat());
-        ran.output.lines().map(|line| line.split(" error").next().unwrap().to_owned()).collect()
+    let locations = |arguments: &[&str]| -> Vec<String> {
+        let outcome = folder.run(&[&["check", "--primary-only", "--format", "concise", "-q"], arguments].concat());
+        outcome.output.lines().map(|line| line.split(" error").next().unwrap().to_owned()).collect()
     };
     // A finding in an include-only file is reported through the file that includes it.
-    assert_eq!(places(&["."]), ["step.inc:6:8: S009", "./step.F90:6:8: S009"]);
-    assert_eq!(places(&["main.F90"]), ["step.F90:6:8: S009", "step.inc:6:8: S009"]);
+    assert_eq!(locations(&["."]), ["step.inc:6:8: S009", "./step.F90:6:8: S009"]);
+    assert_eq!(locations(&["main.F90"]), ["step.F90:6:8: S009", "step.inc:6:8: S009"]);
     // The main file counts its active specification and the one in the inactive include. step.F90 counts its own.
     let notes = folder.run(&["check", "--primary-only", "."]).notes;
     assert!(notes.ends_with(": 3 specifications, 1 hold; 2 errors\n"), "{notes}");
@@ -294,12 +304,12 @@ fn standard_input_is_filtered() {
 fn missing_specifications_can_be_required_and_inserted() {
     let folder = Folder::with(&[("a.f90", KERNEL), ("plain.f90", &KERNEL.replace("a(i) + a(i-1)", "a(i)"))]);
     assert_eq!(folder.run(&["check", "."]).status, 0);
-    let all = folder.run(&["check", "--require", "all", "--format", "concise", "."]);
-    let found: Vec<&str> = all.output.lines().map(|line| line.split_once("; ").unwrap().0).collect();
+    let require_all_run = folder.run(&["check", "--require", "all", "--format", "concise", "."]);
+    let messages: Vec<&str> = require_all_run.output.lines().map(|line| line.split_once("; ").unwrap().0).collect();
     let expected = "S020 error: No specification for 'a'";
-    assert_eq!(found, [format!("./a.f90:5:5: {expected}"), format!("./plain.f90:5:5: {expected}")]);
-    let some = folder.run(&["check", "--require", "nontrivial", "--format", "concise", "."]);
-    assert!(some.status == 1 && some.output.lines().count() == 1, "{}", some.output);
+    assert_eq!(messages, [format!("./a.f90:5:5: {expected}"), format!("./plain.f90:5:5: {expected}")]);
+    let nontrivial_run = folder.run(&["check", "--require", "nontrivial", "--format", "concise", "."]);
+    assert!(nontrivial_run.status == 1 && nontrivial_run.output.lines().count() == 1, "{}", nontrivial_run.output);
     assert_eq!(folder.run(&["check", "--require", "all", "--fix", "."]).status, 0);
     assert_eq!(folder.text("a.f90"), specified(RIGHT));
 }
@@ -308,8 +318,8 @@ fn missing_specifications_can_be_required_and_inserted() {
 fn severities_are_a_matter_of_configuration() {
     let comment = "!= stencil backward(depth=1, dim=1) :: a";
     let folder = Folder::with(&[("a.f90", &specified(comment)), ("camfort.toml", "[rules]\nS011 = \"warning\"\n")]);
-    let ran = folder.run(&["check", "a.f90"]);
-    assert!(ran.status == 0 && ran.output.starts_with("warning[S011]"), "{}", ran.output);
+    let outcome = folder.run(&["check", "a.f90"]);
+    assert!(outcome.status == 0 && outcome.output.starts_with("warning[S011]"), "{}", outcome.output);
     assert_eq!(folder.run(&["check", "--error-on-warning", "a.f90"]).status, 1);
     fs::write(folder.path("camfort.toml"), "require = \"all\"\n[rules]\nmissing-read-once = \"off\"\n").unwrap();
     assert_eq!(folder.run(&["check", "a.f90"]).output, "");
@@ -335,11 +345,16 @@ fn unwritable_files_are_reported_and_left_unchanged() {
     let mut permissions = fs::metadata(folder.path("a.f90")).unwrap().permissions();
     permissions.set_readonly(true);
     fs::set_permissions(folder.path("a.f90"), permissions).unwrap();
-    let ran = folder.run(&["check", "--fix", "--fix-specs", "."]);
-    assert!(ran.status == 2 && ran.notes.contains("a.f90"), "{}", ran.notes);
+    let outcome = folder.run(&["check", "--fix", "--fix-specs", "."]);
+    assert!(outcome.status == 2 && outcome.notes.contains("a.f90"), "{}", outcome.notes);
     // A change that was not made is not reported.
-    assert!(ran.output.contains("+++ b/b.f90") && !ran.output.contains("+++ b/a.f90"), "{}", ran.output);
-    assert!(ran.notes.ends_with("1 file fixed\n") && ran.output.contains("S010"), "{}{}", ran.output, ran.notes);
+    assert!(outcome.output.contains("+++ b/b.f90") && !outcome.output.contains("+++ b/a.f90"), "{}", outcome.output);
+    assert!(
+        outcome.notes.ends_with("1 file fixed\n") && outcome.output.contains("S010"),
+        "{}{}",
+        outcome.output,
+        outcome.notes
+    );
     assert_eq!((folder.text("a.f90"), folder.text("b.f90")), (specified(WRONG), specified(RIGHT)));
 }
 
@@ -348,8 +363,8 @@ fn fixed_with(comments: &str, statement: &str, config: &str) -> String {
     let before = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 2, n - 1\n";
     let following = format!("{statement}\n  end do\nend subroutine\n");
     let folder = Folder::with(&[("a.f90", &format!("{before}{comments}{following}")), ("camfort.toml", config)]);
-    let ran = folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]);
-    assert!(ran.status < 2, "{}", ran.notes);
+    let outcome = folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]);
+    assert!(outcome.status < 2, "{}", outcome.notes);
     let after = folder.text("a.f90");
     after.strip_prefix(before).and_then(|rest| rest.strip_suffix(&following)).unwrap().to_owned()
 }
@@ -360,9 +375,9 @@ fn fixing_changes_nothing_that_is_allowed_or_off() {
     let old_word = "!= stencil readOnce, reflexive(dim=1) :: a\n";
     let new_word = "!= stencil readOnce, pointed(dim=1) :: a\n";
     let replaced = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
-    let off = "[rules]\nS010 = \"off\"\n";
+    let rule_off = "[rules]\nS010 = \"off\"\n";
     assert_eq!(fixed_with(&[allowed, old_word].concat(), "b(i) = a(i+1)", ""), [allowed, new_word].concat());
-    assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", off), new_word);
+    assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", rule_off), new_word);
     assert_eq!(fixed_with(old_word, "b(i) = a(i+1)", ""), replaced);
     // The reverse case: the old spelling and the overlong expression are both allowed.
     let missing = "!= stencil reflexive(dim=1) :: a\n";
@@ -375,15 +390,15 @@ fn fixing_changes_nothing_that_is_allowed_or_off() {
 #[test]
 fn the_wrong_one_of_two_contradictory_specifications_is_removed() {
     let right = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
-    let wrong = "!= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
+    let wrong_comment = "!= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     let worse = "!= stencil readOnce, pointed(dim=1) :: a\n";
     for config in ["", "[rules]\nS010 = \"off\"\n"] {
-        assert_eq!(fixed_with(&[right, wrong].concat(), "b(i) = a(i+1)", config), right);
-        assert_eq!(fixed_with(&[wrong, right].concat(), "b(i) = a(i+1)", config), right);
+        assert_eq!(fixed_with(&[right, wrong_comment].concat(), "b(i) = a(i+1)", config), right);
+        assert_eq!(fixed_with(&[wrong_comment, right].concat(), "b(i) = a(i+1)", config), right);
     }
     // Both specifications are wrong, so the inferred one replaces them, even if their contradiction is allowed.
     for config in ["", "[rules]\nS008 = \"off\"\n"] {
-        assert_eq!(fixed_with(&[wrong, worse].concat(), "b(i) = a(i+1)", config), right);
+        assert_eq!(fixed_with(&[wrong_comment, worse].concat(), "b(i) = a(i+1)", config), right);
         assert_eq!(fixed_with(&[worse, right].concat(), "b(i) = a(i+1)", config), right);
     }
 }
@@ -392,19 +407,19 @@ fn the_wrong_one_of_two_contradictory_specifications_is_removed() {
 fn inference_says_why_it_leaves_a_file_as_it_is() {
     let two = specified(WRONG).replace("  end do\n", "    b(i) = 2*a(i)\n  end do\n");
     let folder = Folder::with(&[("a.f90", &two), ("camfort.toml", "[rules]\nS010 = \"off\"\n")]);
-    let ran = folder.run(&["infer", "a.f90"]);
-    assert_eq!((ran.status, ran.output.as_str(), folder.text("a.f90")), (0, "", two));
+    let outcome = folder.run(&["infer", "a.f90"]);
+    assert_eq!((outcome.status, outcome.output.as_str(), folder.text("a.f90")), (0, "", two));
     assert!(
-        ran.notes.contains("note: 'a.f90' was not modified: its specifications have errors (S010)"),
+        outcome.notes.contains("note: 'a.f90' was not modified: its specifications have errors (S010)"),
         "{}",
-        ran.notes
+        outcome.notes
     );
     // An allowed finding is not an error, and the array still counts as specified.
     let allowed = specified(WRONG).replace("    !=", "    ! camfort: allow(S010)\n    !=");
     let folder = Folder::with(&[("a.f90", &allowed)]);
-    let ran = folder.run(&["infer", "a.f90"]);
-    assert_eq!((ran.status, folder.text("a.f90")), (0, allowed));
-    assert!(ran.notes.ends_with("nothing to insert\n"), "{}", ran.notes);
+    let outcome = folder.run(&["infer", "a.f90"]);
+    assert_eq!((outcome.status, folder.text("a.f90")), (0, allowed));
+    assert!(outcome.notes.ends_with("nothing to insert\n"), "{}", outcome.notes);
 }
 
 #[test]
@@ -456,11 +471,11 @@ fn hints_stay_within_bounds() {
         .map(|offset| format!("    != stencil readOnce, pointed(dim=1) :: a\n    b(i) = a(i + ({offset}))\n"))
         .concat();
     let folder = Folder::with(&[("a.f90", &KERNEL.replace("    b(i) = a(i) + a(i-1)\n", &lines))]);
-    let ran = folder.run(&["check", "--format", "concise", "a.f90"]);
-    assert!(ran.status == 1 && ran.output.lines().count() == 3, "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["check", "--format", "concise", "a.f90"]);
+    assert!(outcome.status == 1 && outcome.output.lines().count() == 3, "{}{}", outcome.output, outcome.notes);
     // The correct reference has the name of another array, and there are too many reads to try them all.
     let renamed = |count: usize| {
-        let reads: Vec<String> = (1..count).map(|at| format!("a(i+{at})")).collect();
+        let reads: Vec<String> = (1..count).map(|offset| format!("a(i+{offset})")).collect();
         let sum = reads.join(" + &\n");
         let body = format!("    != stencil readOnce, forward(depth=1, dim=1) :: c\n    b(i) = c(i) + &\n{sum}\n");
         let text = KERNEL.replace("a(n)", "a(n), c(n)").replace("    b(i) = a(i) + a(i-1)\n", &body);
@@ -500,16 +515,21 @@ fn the_repair_that_clears_the_most_statements_is_preferred() {
 fn a_chain_of_region_variables_is_followed_once() {
     // Each region variable is used four times by the next, so expanding every use would take exponential time.
     let mut text = "module m0\n  != region :: r0 = backward(depth=1, dim=1)\nend module\n".to_owned();
-    for at in 1..40 {
-        let (inner, last) = (format!("r{}", at - 1), at - 1);
+    for level in 1..40 {
+        let (inner, last) = (format!("r{}", level - 1), level - 1);
         text += &format!(
-            "module m{at}\n  use m{last}\n  != region :: r{at} = {inner}+{inner}+{inner}+{inner}\nend module\n"
+            "module m{level}\n  use m{last}\n  != region :: r{level} = {inner}+{inner}+{inner}+{inner}\nend module\n"
         );
     }
     text += &specified("!= stencil readOnce, r39 :: a").replace("  integer", "  use m39\n  integer");
     let folder = Folder::with(&[("a.f90", &text)]);
-    let ran = folder.run(&["check", "--format", "concise", "a.f90"]);
-    assert!(ran.status == 0 && ran.notes.contains("1 specification, all hold"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["check", "--format", "concise", "a.f90"]);
+    assert!(
+        outcome.status == 0 && outcome.notes.contains("1 specification, all hold"),
+        "{}{}",
+        outcome.output,
+        outcome.notes
+    );
 }
 
 #[test]
@@ -517,8 +537,8 @@ fn findings_in_an_included_file_are_reported_once() {
     let loop_of = |body: &str| KERNEL.replace("    b(i) = a(i) + a(i-1)\n", body);
     let included = specified(WRONG);
     let included = included.split_once("i = 2, n\n").unwrap().1.split_once("  end do").unwrap().0;
-    let both = loop_of("#include \"body.inc\"\n#include \"body.inc\"\n");
-    let files = [("body.inc", included), ("one.F90", both.as_str()), ("two.F90", both.as_str())];
+    let source = loop_of("#include \"body.inc\"\n#include \"body.inc\"\n");
+    let files = [("body.inc", included), ("one.F90", source.as_str()), ("two.F90", source.as_str())];
     let folder = Folder::with(&files);
     for (format, sign) in [
         ("full", "error[S010]"),
@@ -530,16 +550,16 @@ fn findings_in_an_included_file_are_reported_once() {
         ("gitlab", "S010:"),
         ("junit", "testcase name=\"S010"),
     ] {
-        let ran = folder.run(&["check", "--format", format, "."]);
-        assert_eq!((ran.status, ran.output.matches(sign).count()), (1, 1), "{format}: {}", ran.output);
-        assert!(ran.notes.ends_with("; 1 error\n"), "{format}: {}", ran.notes);
+        let outcome = folder.run(&["check", "--format", format, "."]);
+        assert_eq!((outcome.status, outcome.output.matches(sign).count()), (1, 1), "{format}: {}", outcome.output);
+        assert!(outcome.notes.ends_with("; 1 error\n"), "{format}: {}", outcome.notes);
     }
     // A different finding at the same location is still reported.
-    let other =
-        both.replace("a(n), b(n)", "a(n), b(n+1)").replace("#include \"body.inc\"\n#", "#define b(i) b(i+1)\n#");
-    let folder = Folder::with(&[("body.inc", included), ("one.F90", &both), ("two.F90", &other)]);
-    let ran = folder.run(&["check", "--format", "concise", "."]);
-    assert_eq!(ran.output.matches("S010").count(), 2, "{}", ran.output);
+    let variant_source =
+        source.replace("a(n), b(n)", "a(n), b(n+1)").replace("#include \"body.inc\"\n#", "#define b(i) b(i+1)\n#");
+    let folder = Folder::with(&[("body.inc", included), ("one.F90", &source), ("two.F90", &variant_source)]);
+    let outcome = folder.run(&["check", "--format", "concise", "."]);
+    assert_eq!(outcome.output.matches("S010").count(), 2, "{}", outcome.output);
 }
 
 #[test]
@@ -566,12 +586,12 @@ fn lines_may_end_with_a_carriage_return() {
     for end in ["\r", "\r\n"] {
         let text = |comment: &str| specified(comment).replace('\n', end);
         let folder = Folder::with(&[("a.f90", &text(WRONG))]);
-        let ran = folder.run(&["check", "--format", "concise", "a.f90"]);
-        assert!(ran.output.starts_with("a.f90:6:5: S010"), "{}", ran.output);
+        let outcome = folder.run(&["check", "--format", "concise", "a.f90"]);
+        assert!(outcome.output.starts_with("a.f90:6:5: S010"), "{}", outcome.output);
         assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]).status, 0);
         assert_eq!(folder.text("a.f90"), text(RIGHT));
-        let bare = KERNEL.replace('\n', end);
-        let folder = Folder::with(&[("a.f90", &bare)]);
+        let unspecified_source = KERNEL.replace('\n', end);
+        let folder = Folder::with(&[("a.f90", &unspecified_source)]);
         assert_eq!(folder.run(&["infer", "-q", "a.f90"]).status, 0);
         assert_eq!(folder.text("a.f90"), text(RIGHT));
     }
@@ -586,8 +606,9 @@ fn lines_may_end_with_a_carriage_return() {
 fn a_comment_that_is_replaced_joins_its_equal_however_it_was_worded() {
     let text =
         |comments: &str| format!("real a(9), b(9), z(9)\ndo i = 1, 9\n{comments}b(i) = a(i) + z(i)\nend do\nend\n");
-    let wrong = "!= stencil readOnce, pointed(dim=1) :: z\n!= stencil readOnce, forward(depth=1,dim=1) :: a\n";
-    let folder = Folder::with(&[("a.f90", &text(wrong))]);
+    let faulty_comments =
+        "!= stencil readOnce, pointed(dim=1) :: z\n!= stencil readOnce, forward(depth=1,dim=1) :: a\n";
+    let folder = Folder::with(&[("a.f90", &text(faulty_comments))]);
     assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "a.f90"]).status, 0);
     assert_eq!(folder.text("a.f90"), text("!= stencil readOnce, pointed(dim=1) :: a, z\n"));
 }
@@ -596,28 +617,28 @@ fn a_comment_that_is_replaced_joins_its_equal_however_it_was_worded() {
 fn an_unknown_is_not_the_loop_variable() {
     let text =
         "use m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+h) + q(i)\nend do\nend\n";
-    let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
-    assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
+    assert!(outcome.output.contains("'h' is unknown"), "{}", outcome.output);
 }
 
 #[test]
 fn an_unknown_is_spelt_as_in_the_source() {
     let text =
         "use m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+Ha&\n&Lo)\nend do\nend\n";
-    let ran = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
-    assert!(ran.output.contains("'HaLo' is unknown"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]);
+    assert!(outcome.output.contains("'HaLo' is unknown"), "{}", outcome.output);
 }
 
 #[test]
 fn an_unknown_is_not_spelt_as_the_macro_that_produces_it() {
     let text = "#define THE_H h\nuse m\nreal b(9), q(9)\ndo i = 1, 9\n!= stencil pointed(dim=1) :: q\nb(i) = q(i+THE_H)\nend do\nend\n";
-    let ran = Folder::with(&[("a.F90", text)]).run(&["check", "a.F90"]);
-    assert!(ran.output.contains("'h' is unknown"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.F90", text)]).run(&["check", "a.F90"]);
+    assert!(outcome.output.contains("'h' is unknown"), "{}", outcome.output);
 }
 
 #[test]
 fn statements_that_only_resemble_macros_do_not_suggest_fixed_form() {
     let text = "      CHECKED(call start(p), ierr)\n".repeat(3) + "      end\n";
-    let ran = Folder::with(&[("a.F90", &text)]).run(&["check", "--verbose", "a.F90"]);
-    assert!(ran.output.contains("F001") && !ran.output.contains("F005"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.F90", &text)]).run(&["check", "--verbose", "a.F90"]);
+    assert!(outcome.output.contains("F001") && !outcome.output.contains("F005"), "{}", outcome.output);
 }

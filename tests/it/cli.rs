@@ -22,7 +22,7 @@ fn contradicted_kernel() -> String {
 }
 
 fn contains_line(text: &str, line: &str) -> bool {
-    text.lines().any(|other| other == line)
+    text.lines().any(|candidate| candidate == line)
 }
 
 #[test]
@@ -60,8 +60,8 @@ fn every_command_is_in_a_group_of_the_help() {
 fn an_option_without_effect_is_neither_shown_nor_accepted() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
     for (command, option) in [("shapes", "--paper"), ("requires", "--primary-only"), ("inputs", "--paper")] {
-        let ran = folder.run(&[command, option]);
-        assert_eq!((ran.status, ran.notes), (2, format!("error: `{command}` has no option '{option}'\n")));
+        let outcome = folder.run(&[command, option]);
+        assert_eq!((outcome.status, outcome.notes), (2, format!("error: `{command}` has no option '{option}'\n")));
         assert!(!folder.run(&[command, "--help"]).output.contains(option));
     }
 }
@@ -69,7 +69,7 @@ fn an_option_without_effect_is_neither_shown_nor_accepted() {
 #[test]
 fn wrong_usage_is_status_2() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
-    let wrong: &[&[&str]] = &[
+    let invalid_commands: &[&[&str]] = &[
         &[],
         &["frobnicate"],
         &["infer", "--diff", "--report", "a.f90"],
@@ -86,11 +86,11 @@ fn wrong_usage_is_status_2() {
         &["infer", "--stdin-filename", "b.f90", "a.f90"],
         &["explain", "S999"],
     ];
-    for arguments in wrong {
-        let ran = folder.run(arguments);
-        assert_eq!(ran.status, 2, "{arguments:?}");
-        assert_eq!(ran.output, "", "{arguments:?}");
-        assert!(!ran.notes.is_empty(), "{arguments:?}");
+    for arguments in invalid_commands {
+        let outcome = folder.run(arguments);
+        assert_eq!(outcome.status, 2, "{arguments:?}");
+        assert_eq!(outcome.output, "", "{arguments:?}");
+        assert!(!outcome.notes.is_empty(), "{arguments:?}");
     }
     assert_eq!(folder.text("a.f90"), KERNEL);
 }
@@ -98,12 +98,12 @@ fn wrong_usage_is_status_2() {
 #[test]
 fn infer_inserts_in_place_and_twice_changes_nothing() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
-    let ran = folder.run(&["infer", "a.f90"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert!(contains_line(&ran.notes, "1 line inserted into 1 file"), "{}", ran.notes);
+    let outcome = folder.run(&["infer", "a.f90"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert!(contains_line(&outcome.notes, "1 line inserted into 1 file"), "{}", outcome.notes);
     assert_eq!(folder.text("a.f90"), specified_kernel());
-    let again = folder.run(&["infer", "a.f90"]);
-    assert!(contains_line(&again.notes, "nothing to insert"), "{}", again.notes);
+    let second_run = folder.run(&["infer", "a.f90"]);
+    assert!(contains_line(&second_run.notes, "nothing to insert"), "{}", second_run.notes);
     assert_eq!(folder.text("a.f90"), specified_kernel());
     assert_eq!(folder.run(&["infer", "--diff", "a.f90"]).output, "");
 }
@@ -125,8 +125,8 @@ fn a_diff_is_all_that_standard_output_holds() {
         ("src/c.f90", missing),
         ("src/d.f90", missing),
     ]);
-    let ran = folder.run(&["infer", "--diff", "src"]);
-    insta::assert_snapshot!(ran.output, @r"
+    let outcome = folder.run(&["infer", "--diff", "src"]);
+    insta::assert_snapshot!(outcome.output, @r"
     --- a/src/a.f90
     +++ b/src/a.f90
     @@ -2,6 +2,7 @@
@@ -138,21 +138,21 @@ fn a_diff_is_all_that_standard_output_holds() {
        end do
      end subroutine
     ");
-    assert!(ran.notes.contains("F001") && ran.notes.contains("1 include file is missing"), "{}", ran.notes);
+    assert!(outcome.notes.contains("F001") && outcome.notes.contains("1 include file is missing"), "{}", outcome.notes);
     assert_eq!(folder.text("src/a.f90"), KERNEL);
 }
 
 #[test]
 fn a_report_shows_specifications_under_their_statements() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
-    let ran = folder.run(&["infer", "--report", "a.f90"]);
-    insta::assert_snapshot!(ran.output, @r"
+    let outcome = folder.run(&["infer", "--report", "a.f90"]);
+    insta::assert_snapshot!(outcome.output, @r"
     a.f90:5:5  step
        5 | b(i) = a(i) + a(i-1)
          = stencil readOnce, backward(depth=1, dim=1) :: a
     ");
     assert_eq!(
-        ran.notes,
+        outcome.notes,
         "1 file, 7 lines; 100 % analysed\n7 statements: 1 specification for 1 of 1 array computation\n"
     );
     assert_eq!(folder.text("a.f90"), KERNEL);
@@ -167,13 +167,13 @@ fn a_report_shows_specifications_under_their_statements() {
 #[test]
 fn why_names_the_arrays_without_a_specification() {
     let folder = Folder::with(&[("a.f90", &KERNEL.replace("a(i-1)", "a(2*i)"))]);
-    let ran = folder.run(&["infer", "--report", "--why", "a.f90"]);
-    insta::assert_snapshot!(ran.output, @r"
+    let outcome = folder.run(&["infer", "--report", "--why", "a.f90"]);
+    insta::assert_snapshot!(outcome.output, @r"
     a.f90:5:5  step
        5 | b(i) = a(i) + a(2*i)
          = no specification for 'a': non-neighbour-index: an index is neither i + c nor fixed in the loop ('2*i' at 5:21)
     ");
-    insta::assert_snapshot!(ran.notes, @r"
+    insta::assert_snapshot!(outcome.notes, @r"
     1 array without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
     1 file, 7 lines; 100 % analysed
@@ -186,8 +186,8 @@ fn why_names_the_arrays_without_a_specification() {
 #[test]
 fn output_writes_copies_and_leaves_the_originals() {
     let folder = Folder::with(&[("src/a.f90", KERNEL), ("src/sub/b.f90", "end\n")]);
-    let ran = folder.run(&["infer", "--output", "out", "src"]);
-    assert_eq!(ran.status, 0, "{}", ran.notes);
+    let outcome = folder.run(&["infer", "--output", "out", "src"]);
+    assert_eq!(outcome.status, 0, "{}", outcome.notes);
     assert_eq!(folder.text("out/src/a.f90"), specified_kernel());
     assert_eq!(folder.text("out/src/sub/b.f90"), "end\n");
     assert_eq!(folder.text("src/a.f90"), KERNEL);
@@ -201,9 +201,9 @@ fn output_writes_copies_and_leaves_the_originals() {
 fn a_file_whose_specifications_contradict_its_code_is_left_as_it_is() {
     let text = contradicted_kernel() + KERNEL;
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", KERNEL)]);
-    let ran = folder.run(&["infer", "a.f90", "b.f90"]);
-    assert_eq!(ran.status, 1, "{}", ran.notes);
-    assert!(ran.output.contains("error[S010]"), "{}", ran.output);
+    let outcome = folder.run(&["infer", "a.f90", "b.f90"]);
+    assert_eq!(outcome.status, 1, "{}", outcome.notes);
+    assert!(outcome.output.contains("error[S010]"), "{}", outcome.output);
     assert_eq!(folder.text("a.f90"), text);
     assert_eq!(folder.text("b.f90"), specified_kernel());
 }
@@ -211,9 +211,9 @@ fn a_file_whose_specifications_contradict_its_code_is_left_as_it_is() {
 #[test]
 fn an_unreadable_path_is_f002_and_the_others_go_on() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
-    let ran = folder.run(&["infer", "--format", "concise", "none.f90", "a.f90"]);
-    assert_eq!(ran.status, 2);
-    assert_eq!(ran.output, "none.f90:1:1: F002 error: Cannot read 'none.f90': No such file or directory\n");
+    let outcome = folder.run(&["infer", "--format", "concise", "none.f90", "a.f90"]);
+    assert_eq!(outcome.status, 2);
+    assert_eq!(outcome.output, "none.f90:1:1: F002 error: Cannot read 'none.f90': No such file or directory\n");
     assert_eq!(folder.text("a.f90"), specified_kernel());
 }
 
@@ -229,8 +229,8 @@ fn warnings_count_when_asked() {
 #[test]
 fn standard_input_goes_to_standard_output() {
     let folder = Folder::with(&[]);
-    let ran = folder.run_with_input(&["infer", "-", "--stdin-filename", "a.f90"], KERNEL);
-    assert_eq!((ran.status, ran.output), (0, specified_kernel()));
+    let outcome = folder.run_with_input(&["infer", "-", "--stdin-filename", "a.f90"], KERNEL);
+    assert_eq!((outcome.status, outcome.output), (0, specified_kernel()));
     let diff = folder.run_with_input(&["infer", "-", "--diff", "--stdin-filename", "src/a.f90"], KERNEL);
     assert!(diff.output.starts_with("--- a/src/a.f90\n+++ b/src/a.f90\n"), "{}", diff.output);
     let report = folder.run_with_input(&["infer", "-", "--report", "--format", "concise"], KERNEL);
@@ -253,27 +253,30 @@ fn directories_are_searched_for_fortran_files() {
         ("gen/f.f90", empty),
         ("named.txt", empty),
     ]);
-    let listed = |arguments: &[&str]| -> Vec<String> {
-        let ran = folder.run(&[&["infer", "--report", "--format", "jsonl"], arguments].concat());
-        let records = ran.output.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    let listed_files = |arguments: &[&str]| -> Vec<String> {
+        let outcome = folder.run(&[&["infer", "--report", "--format", "jsonl"], arguments].concat());
+        let records = outcome.output.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
         records
             .filter(|record| record["type"] == "file")
             .map(|record| record["path"].as_str().unwrap().to_owned())
             .collect()
     };
-    assert_eq!(listed(&["."]), ["./a.f", "./b.F90", "./deep/c.for", "./gen/f.f90", "./old/e.f90"]);
-    assert_eq!(listed(&["--exclude", "old", "--exclude", "gen/*.f90", "."]), ["./a.f", "./b.F90", "./deep/c.for"]);
-    assert_eq!(listed(&["named.txt", "a.f", "./a.f", "deep"]), ["./a.f", "deep/c.for", "named.txt"]);
-    let nothing = folder.run(&["infer", ".hidden/none", "-q"]);
-    assert_eq!(nothing.status, 2);
+    assert_eq!(listed_files(&["."]), ["./a.f", "./b.F90", "./deep/c.for", "./gen/f.f90", "./old/e.f90"]);
+    assert_eq!(
+        listed_files(&["--exclude", "old", "--exclude", "gen/*.f90", "."]),
+        ["./a.f", "./b.F90", "./deep/c.for"]
+    );
+    assert_eq!(listed_files(&["named.txt", "a.f", "./a.f", "deep"]), ["./a.f", "deep/c.for", "named.txt"]);
+    let missing_path_run = folder.run(&["infer", ".hidden/none", "-q"]);
+    assert_eq!(missing_path_run.status, 2);
 }
 
 #[test]
 fn no_fortran_file_is_a_warning() {
     let folder = Folder::with(&[("notes.txt", "no program")]);
-    let ran = folder.run(&["infer", "."]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert_eq!(ran.notes, "warning: no Fortran file found\n");
+    let outcome = folder.run(&["infer", "."]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert_eq!(outcome.notes, "warning: no Fortran file found\n");
 }
 
 #[cfg(unix)]
@@ -284,9 +287,9 @@ fn symbolic_links_are_followed_once() {
     symlink("..", folder.path("src/loop")).unwrap();
     symlink("a.f90", folder.path("src/same.f90")).unwrap();
     symlink("../elsewhere/b.f90", folder.path("src/link.f90")).unwrap();
-    let ran = folder.run(&["infer", "src"]);
-    assert_eq!(ran.status, 0, "{}{}", ran.output, ran.notes);
-    assert!(contains_line(&ran.notes, "2 lines inserted into 2 files"), "{}", ran.notes);
+    let outcome = folder.run(&["infer", "src"]);
+    assert_eq!(outcome.status, 0, "{}{}", outcome.output, outcome.notes);
+    assert!(contains_line(&outcome.notes, "2 lines inserted into 2 files"), "{}", outcome.notes);
     assert_eq!(folder.text("src/a.f90"), specified_kernel());
     assert_eq!(folder.text("elsewhere/b.f90"), specified_kernel());
     assert!(folder.path("src/link.f90").is_symlink());
@@ -298,9 +301,9 @@ fn a_read_only_file_is_refused_and_the_others_go_on() {
     use std::os::unix::fs::PermissionsExt;
     let folder = Folder::with(&[("a.f90", KERNEL), ("b.f90", KERNEL)]);
     fs::set_permissions(folder.path("a.f90"), fs::Permissions::from_mode(0o444)).unwrap();
-    let ran = folder.run(&["infer", "."]);
-    assert_eq!(ran.status, 2);
-    assert!(contains_line(&ran.notes, "error: './a.f90' is read-only"), "{}", ran.notes);
+    let outcome = folder.run(&["infer", "."]);
+    assert_eq!(outcome.status, 2);
+    assert!(contains_line(&outcome.notes, "error: './a.f90' is read-only"), "{}", outcome.notes);
     assert_eq!(folder.text("a.f90"), KERNEL);
     assert_eq!(folder.text("b.f90"), specified_kernel());
 }
@@ -322,14 +325,14 @@ fn a_closed_pipe_is_not_an_error() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn output_does_not_depend_on_the_number_of_threads() {
     let files: Vec<(String, String)> =
-        (0..150).map(|at| (format!("src/f{at}.f90"), KERNEL.repeat(1 + at % 7))).collect();
+        (0..150).map(|number| (format!("src/f{number}.f90"), KERNEL.repeat(1 + number % 7))).collect();
     let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
     let folder = Folder::with(&files);
     for format in ["full", "concise", "json", "jsonl", "junit"] {
         let run = |jobs| folder.run(&["infer", "--report", "--why", "--format", format, "--jobs", jobs, "src"]).output;
-        let one = run("1");
-        assert!(one.contains("f149.f90"));
-        assert_eq!(one, run("7"), "{format}");
+        let serial_output = run("1");
+        assert!(serial_output.contains("f149.f90"));
+        assert_eq!(serial_output, run("7"), "{format}");
     }
     let diff = |jobs| folder.run(&["infer", "--diff", "--jobs", jobs, "src"]).output;
     assert_eq!(diff("1"), diff("7"));
@@ -353,8 +356,8 @@ fn json_is_as_its_schema_says() {
     ]);
     let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
     let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
-    let ran = folder.run(&["infer", "--report", "--format", "json", ".", "none.f90"]);
-    let document: serde_json::Value = serde_json::from_str(&ran.output).unwrap();
+    let outcome = folder.run(&["infer", "--report", "--format", "json", ".", "none.f90"]);
+    let document: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
     let errors: Vec<String> = validator.iter_errors(&document).map(|error| error.to_string()).collect();
     assert_eq!(errors, [""; 0]);
     assert_eq!(document["files"].as_array().unwrap().len(), 4);
@@ -365,7 +368,7 @@ fn json_is_as_its_schema_says() {
     assert_eq!(first["span"]["start"], serde_json::json!({"line": 5, "column": 5}));
     assert_eq!(first["specifications"][0]["region"], serde_json::json!([[[-1, 0, true]]]));
     assert_eq!(document["findings"][0]["code"], "F002");
-    assert_eq!(ran.status, 2);
+    assert_eq!(outcome.status, 2);
 }
 
 #[cfg(feature = "schema")]
@@ -381,18 +384,21 @@ fn the_schema_rejects_invalid_input() {
 #[test]
 fn services_get_findings_alone() {
     let folder = Folder::with(&[("src/a.f90", KERNEL), ("src/b.f90", &contradicted_kernel())]);
-    let of = |format: &str| {
-        let ran = folder.run(&["infer", "--report", "-q", "--format", format, "src", "none.f90"]);
-        assert_eq!((ran.status, ran.notes.as_str()), (2, ""), "{format}");
-        ran.output
+    let output_in = |format: &str| {
+        let outcome = folder.run(&["infer", "--report", "-q", "--format", format, "src", "none.f90"]);
+        assert_eq!((outcome.status, outcome.notes.as_str()), (2, ""), "{format}");
+        outcome.output
     };
-    let parsed = |format: &str| serde_json::from_str::<serde_json::Value>(&of(format)).unwrap();
+    let parsed = |format: &str| serde_json::from_str::<serde_json::Value>(&output_in(format)).unwrap();
     let results = &parsed("sarif")["runs"][0]["results"];
-    assert_eq!(results.as_array().unwrap().iter().map(|one| &one["ruleId"]).collect::<Vec<_>>(), ["F002", "S010"]);
+    assert_eq!(
+        results.as_array().unwrap().iter().map(|result| &result["ruleId"]).collect::<Vec<_>>(),
+        ["F002", "S010"]
+    );
     let issues = parsed("gitlab");
     assert_eq!(issues[1]["location"], serde_json::json!({"path": "src/b.f90", "lines": {"begin": 6, "end": 6}}));
-    assert_eq!(of("github").lines().count(), 2);
-    let suites = quick_junit::Report::deserialize_from_str(&of("junit")).unwrap().test_suites;
+    assert_eq!(output_in("github").lines().count(), 2);
+    let suites = quick_junit::Report::deserialize_from_str(&output_in("junit")).unwrap().test_suites;
     let failures = |suite: &quick_junit::TestSuite| (suite.name.to_string(), suite.failures);
     let expected = [("none.f90".into(), 1), ("src/a.f90".into(), 0), ("src/b.f90".into(), 1)];
     assert_eq!(suites.iter().map(failures).collect::<Vec<_>>(), expected);
@@ -407,21 +413,30 @@ fn the_documented_rules_are_those_that_the_program_explains() {
 fn the_examples_of_the_rules_break_and_keep_them() {
     for rule in RULES.rules() {
         let command = rule.commands.first().expect("some command reports it");
-        for (example, breaks) in [(rule.bad_example, true), (rule.good_example, false)] {
+        for (example, breaks_rule) in [(rule.bad_example, true), (rule.good_example, false)] {
             let (files, arguments): (Vec<(&str, &str)>, Vec<&str>) = match example {
                 Example::File(text) => (vec![("example.f90", text)], vec![command, "."]),
-                Example::Versions { before, now } => {
-                    (vec![("before/step.f90", before), ("now/step.f90", now)], vec![command, "--base", "before", "now"])
-                }
+                Example::Versions { before, now: after } => (
+                    vec![("before/step.f90", before), ("now/step.f90", after)],
+                    vec![command, "--base", "before", "now"],
+                ),
                 Example::CommandLine(line) => {
                     let words = line.strip_prefix("$ camfort-rs ").expect("a command line").split_whitespace();
                     (vec![("laplace.f90", KERNEL)], words.collect())
                 }
                 Example::Sketch(_) => continue,
             };
-            let ran = Folder::with(&files).run(&[&arguments, rule.options, &["--format", "jsonl"]].concat());
-            let found = ran.output.contains(&format!("\"code\":\"{}\"", rule.code));
-            assert_eq!(found, breaks, "{} with\n{}\n{}{}", rule.code, example.text(), ran.output, ran.notes);
+            let outcome = Folder::with(&files).run(&[&arguments, rule.options, &["--format", "jsonl"]].concat());
+            let is_reported = outcome.output.contains(&format!("\"code\":\"{}\"", rule.code));
+            assert_eq!(
+                is_reported,
+                breaks_rule,
+                "{} with\n{}\n{}{}",
+                rule.code,
+                example.text(),
+                outcome.output,
+                outcome.notes
+            );
         }
     }
 }
@@ -435,8 +450,8 @@ fn explain_knows_every_rule_by_code_and_name_in_any_letter_case() {
         let code = &line[..4];
         let name = line.split_whitespace().last().expect("a name");
         for word in [code.to_lowercase(), name.to_owned()] {
-            let ran = folder.run(&["explain", &word]);
-            assert!(ran.output.starts_with(&format!("## {code} `{name}`")), "{}", ran.output);
+            let outcome = folder.run(&["explain", &word]);
+            assert!(outcome.output.starts_with(&format!("## {code} `{name}`")), "{}", outcome.output);
         }
     }
 }
@@ -444,8 +459,8 @@ fn explain_knows_every_rule_by_code_and_name_in_any_letter_case() {
 #[test]
 fn completions_are_made_for_every_shell() {
     for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
-        let ran = Folder::with(&[]).run(&["completions", shell]);
-        assert!(ran.status == 0 && ran.output.contains("nontrivial"), "{shell}");
+        let outcome = Folder::with(&[]).run(&["completions", shell]);
+        assert!(outcome.status == 0 && outcome.output.contains("nontrivial"), "{shell}");
     }
 }
 
@@ -484,8 +499,8 @@ fn every_phase_has_a_dump() {
         ("computations", "5:5 stencil in step"),
     ];
     for (phase, part) in expected {
-        let ran = folder.run(&["debug", phase, "a.f90"]);
-        assert!(ran.status == 0 && ran.output.contains(part), "{phase}: {}", ran.output);
+        let outcome = folder.run(&["debug", phase, "a.f90"]);
+        assert!(outcome.status == 0 && outcome.output.contains(part), "{phase}: {}", outcome.output);
     }
     assert_eq!(folder.run(&["parse", "a.f90"]).output, folder.run(&["debug", "tree", "a.f90"]).output);
     assert_eq!(folder.run(&["parse", "none.f90"]).status, 2);
@@ -495,8 +510,8 @@ fn every_phase_has_a_dump() {
 fn statistics_show_the_share_of_fully_specified_computations() {
     let text = KERNEL.to_owned() + &KERNEL.replace("a(i-1)", "a(2*i)") + &KERNEL.replace("a(i-1)", "a(i-n)");
     let folder = Folder::with(&[("a.f90", &text)]);
-    let ran = folder.run(&["infer", "--report", "--statistics", "a.f90"]);
-    insta::assert_snapshot!(ran.notes, @r"
+    let outcome = folder.run(&["infer", "--report", "--statistics", "a.f90"]);
+    insta::assert_snapshot!(outcome.notes, @r"
     1 array computation with a specification for every array that has a stencil shape:
         33.3 % of all 3
         50.0 % of the 2 without an indirect or non-linear index
@@ -513,8 +528,8 @@ fn statistics_show_the_share_of_fully_specified_computations() {
 #[test]
 fn the_report_says_that_a_border_is_left_out() {
     let folder = Folder::with(&[("a.f90", &KERNEL.replace("a(i-1)", "a(min(i+1, n))"))]);
-    let ran = folder.run(&["infer", "--report", "a.f90"]);
-    insta::assert_snapshot!(ran.output, @r"
+    let outcome = folder.run(&["infer", "--report", "a.f90"]);
+    insta::assert_snapshot!(outcome.output, @r"
     a.f90:5:5  step
        5 | b(i) = a(i) + a(min(i+1, n))
          = stencil readOnce, forward(depth=1, dim=1) :: a
@@ -529,11 +544,15 @@ fn a_stencil_is_found_in_a_function_of_another_file() {
     let user = "subroutine step(a, b, n)\n  use operators, only: slope => across\n  integer :: n, i\n  real :: a(n), b(n)\n  \
                 do i = 2, n - 1\n    b(i) = slope(at=i, v=a)\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("z_library.f90", library), ("user.f90", user)]);
-    let ran = folder.run(&["infer", "--report", "--list", "."]);
-    assert!(ran.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: a"), "{}", ran.output);
+    let outcome = folder.run(&["infer", "--report", "--list", "."]);
+    assert!(
+        outcome.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: a"),
+        "{}",
+        outcome.output
+    );
     // Without that file, the function is unknown.
-    let alone = folder.run(&["infer", "--report", "user.f90"]);
-    assert!(!alone.output.contains("stencil"), "{}", alone.output);
+    let single_file_run = folder.run(&["infer", "--report", "user.f90"]);
+    assert!(!single_file_run.output.contains("stencil"), "{}", single_file_run.output);
 }
 
 #[test]
@@ -543,14 +562,14 @@ fn a_function_that_may_write_or_call_is_not_followed() {
     };
     let user = "subroutine step(a, b)\nreal a(9), b(9)\nreal, external :: across\ninteger i\n\
                 do i = 2, 8\nb(i) = across(a, i)\nend do\nend\n";
-    for (action, is_followed) in
+    for (action, is_inlined) in
         [("", true), ("if (k > 7) print *, v", false), ("call log(k)", false), ("if (k > 7) call log(k)", false)]
     {
         let in_two = Folder::with(&[("across.f90", &function(action, "")), ("step.f90", user)]);
-        let in_one = Folder::with(&[("both.f90", &(function(action, "") + user))]);
-        for folder in [in_two, in_one] {
-            let ran = folder.run(&["infer", "--report", "--list", "."]);
-            assert_eq!(ran.output.contains("stencil"), is_followed, "{action}: {}", ran.output);
+        let in_one_file = Folder::with(&[("both.f90", &(function(action, "") + user))]);
+        for folder in [in_two, in_one_file] {
+            let outcome = folder.run(&["infer", "--report", "--list", "."]);
+            assert_eq!(outcome.output.contains("stencil"), is_inlined, "{action}: {}", outcome.output);
         }
     }
     // A PURE declaration is trusted.
@@ -564,15 +583,20 @@ fn an_external_function_is_followed_where_there_is_one_of_its_name() {
     let user = "      SUBROUTINE STEP(A, B)\n      REAL A(9), B(9), ACROSS\n      INTEGER I\n      EXTERNAL ACROSS\n      \
                 DO 10 I = 2, 8\n   10 B(I) = ACROSS(A, I)\n      END\n";
     let folder = Folder::with(&[("across.f", function), ("step.f", user)]);
-    let ran = folder.run(&["infer", "--report", "--list", "."]);
-    assert!(ran.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: A"), "{}", ran.output);
+    let outcome = folder.run(&["infer", "--report", "--list", "."]);
+    assert!(
+        outcome.output.contains("stencil readOnce, centered(depth=1, dim=1, nonpointed) :: A"),
+        "{}",
+        outcome.output
+    );
     // An identical copy changes nothing, but two different definitions are ambiguous.
     let copy = function.replace("V(K+1) - V(K-1)", "V( K+1 )-V(K-1)").to_lowercase();
-    let other = function.replace("V(K-1)", "V(K-2)");
-    for (another, is_known) in [(copy, true), (other, false)] {
-        let folder = Folder::with(&[("across.f", function), ("another.f", another.as_str()), ("step.f", user)]);
-        let ran = folder.run(&["infer", "--report", "--list", "."]);
-        assert_eq!(ran.output.contains("stencil"), is_known, "{}", ran.output);
+    let variant = function.replace("V(K-1)", "V(K-2)");
+    for (second_definition, is_known) in [(copy, true), (variant, false)] {
+        let folder =
+            Folder::with(&[("across.f", function), ("another.f", second_definition.as_str()), ("step.f", user)]);
+        let outcome = folder.run(&["infer", "--report", "--list", "."]);
+        assert_eq!(outcome.output.contains("stencil"), is_known, "{}", outcome.output);
     }
 }
 
@@ -582,19 +606,28 @@ fn an_external_function_is_followed_where_there_is_one_of_its_name() {
 fn only_regular_files_are_read() {
     let including = format!("#include \"/dev/zero\"\n{KERNEL}");
     let folder = Folder::with(&[("a.F90", &including), ("b.F90", &including.replace("/dev/zero", "pipe"))]);
-    let made = std::process::Command::new("mkfifo").args([folder.path("pipe"), folder.path("c.f90")]).status();
-    assert!(made.unwrap().success());
-    let ran = folder.run(&["check", "--format", "concise", "-v", "a.F90", "b.F90"]);
-    assert_eq!(ran.output.matches("F003").count(), 2, "{}", ran.output);
+    let status = std::process::Command::new("mkfifo").args([folder.path("pipe"), folder.path("c.f90")]).status();
+    assert!(status.unwrap().success());
+    let outcome = folder.run(&["check", "--format", "concise", "-v", "a.F90", "b.F90"]);
+    assert_eq!(outcome.output.matches("F003").count(), 2, "{}", outcome.output);
     for path in ["/dev/zero", "c.f90"] {
-        let ran = folder.run(&["check", "--format", "concise", path]);
-        assert!(ran.status == 2 && ran.output.contains("not a regular file"), "{}{}", ran.output, ran.notes);
+        let outcome = folder.run(&["check", "--format", "concise", path]);
+        assert!(
+            outcome.status == 2 && outcome.output.contains("not a regular file"),
+            "{}{}",
+            outcome.output,
+            outcome.notes
+        );
     }
     // Such a file is skipped when a directory is searched.
     assert_eq!(folder.run(&["infer", "--report", "--list", "."]).status, 0);
     for arguments in [&["survey", "merge", "/dev/zero"][..], &["survey", "--partial", "pipe", "a.F90"]] {
-        let ran = folder.run(arguments);
-        assert!(ran.status == 2 && ran.notes.contains("not a regular file"), "{arguments:?}: {}", ran.notes);
+        let outcome = folder.run(arguments);
+        assert!(
+            outcome.status == 2 && outcome.notes.contains("not a regular file"),
+            "{arguments:?}: {}",
+            outcome.notes
+        );
     }
 }
 
@@ -607,12 +640,12 @@ fn after_the_edit_a_file_is_read_in_the_form_it_had() {
     let filling = (1 << 20) - code.len() - 32;
     let comments = format!("!{}\n", "x".repeat(62)).repeat(filling / 64);
     let folder = Folder::with(&[("a.f", &format!("{code}{comments}end subroutine\n"))]);
-    let ran = folder.run(&["infer", "a.f"]);
-    assert_eq!(ran.status, 0, "{}", ran.notes);
+    let outcome = folder.run(&["infer", "a.f"]);
+    assert_eq!(outcome.status, 0, "{}", outcome.notes);
     assert!(
         folder.text("a.f").contains("        != stencil readOnce, backward(depth=1, dim=1) :: a\n"),
         "{}",
-        ran.notes
+        outcome.notes
     );
 }
 
@@ -620,8 +653,8 @@ fn after_the_edit_a_file_is_read_in_the_form_it_had() {
 fn without_a_path_the_current_directory_is_meant() {
     let folder = Folder::with(&[("src/kernel.f90", KERNEL)]);
     for arguments in [&["infer", "--report"][..], &["check", "--require", "all"], &["survey"]] {
-        let (without, with) = (folder.run(arguments), folder.run(&[arguments, &["."]].concat()));
-        assert_eq!((&without.output, without.status), (&with.output, with.status), "{arguments:?}");
-        assert!(!without.output.is_empty() && without.status < 2, "{}", without.notes);
+        let (without_path, with_path) = (folder.run(arguments), folder.run(&[arguments, &["."]].concat()));
+        assert_eq!((&without_path.output, without_path.status), (&with_path.output, with_path.status), "{arguments:?}");
+        assert!(!without_path.output.is_empty() && without_path.status < 2, "{}", without_path.notes);
     }
 }

@@ -17,16 +17,16 @@ const WIDE: &str = "\
 
 /// Returns the effective settings for the given arguments.
 fn settings(folder: &Folder, arguments: &[&str]) -> String {
-    let ran = folder.run(&[&["infer", "--show-settings"], arguments].concat());
-    assert_eq!((ran.status, ran.notes.as_str()), (0, ""));
-    ran.output
+    let outcome = folder.run(&[&["infer", "--show-settings"], arguments].concat());
+    assert_eq!((outcome.status, outcome.notes.as_str()), (0, ""));
+    outcome.output
 }
 
 /// Returns the error message about the configuration.
 fn complaint_in(folder: &Folder, arguments: &[&str]) -> String {
-    let ran = folder.run(&[&["infer"], arguments].concat());
-    assert_eq!((ran.status, ran.output.as_str()), (2, ""), "{}", ran.notes);
-    ran.notes
+    let outcome = folder.run(&[&["infer"], arguments].concat());
+    assert_eq!((outcome.status, outcome.output.as_str()), (2, ""), "{}", outcome.notes);
+    outcome.notes
 }
 
 fn line<'t>(text: &'t str, key: &str) -> &'t str {
@@ -43,15 +43,15 @@ fn settings_are_shown_with_where_they_come_from() {
              [rules]\nS011 = \"note\"\nmodule-not-found = \"off\"\n[[files]]\nglob = \"old/*.f\"\nfixed-line-length = \"none\"\n",
         ),
     ]);
-    let shown = settings(&folder, &["src", "--form", "auto", "-D", "B", "-I", "mine", "--nontrivial"]);
-    insta::assert_snapshot!(shown);
+    let shown_settings = settings(&folder, &["src", "--form", "auto", "-D", "B", "-I", "mine", "--nontrivial"]);
+    insta::assert_snapshot!(shown_settings);
     // The output is itself a configuration with the same settings.
-    fs::write(folder.path("again.toml"), &shown).unwrap();
-    let again = settings(&folder, &["src", "--config", "again.toml"]);
+    fs::write(folder.path("again.toml"), &shown_settings).unwrap();
+    let reloaded_settings = settings(&folder, &["src", "--config", "again.toml"]);
     let without_comments = |text: &str| -> Vec<String> {
         text.lines().map(|line| line.split("  #").next().unwrap_or_default().trim_end().to_owned()).collect()
     };
-    assert_eq!(without_comments(&again), without_comments(&shown));
+    assert_eq!(without_comments(&reloaded_settings), without_comments(&shown_settings));
 }
 
 #[test]
@@ -74,13 +74,13 @@ fn the_nearest_file_above_a_path_holds() {
     assert_eq!(marker("./sub/../other"), "camfort.toml:1");
     assert_eq!(marker("-"), "camfort.toml:1");
     // Run from inside the directory, and from elsewhere.
-    let within = folder.run_in("sub/deep", &["infer", "--show-settings", "er/a.f90", "../deep"]);
-    assert!(line(&within.output, "marker").ends_with(folder_path(&folder, "sub/camfort.toml:1").as_str()));
+    let nested_run = folder.run_in("sub/deep", &["infer", "--show-settings", "er/a.f90", "../deep"]);
+    assert!(line(&nested_run.output, "marker").ends_with(folder_path(&folder, "sub/camfort.toml:1").as_str()));
     let complaint = complaint_in(&folder, &["sub", "other"]);
     assert!(complaint.contains("'sub' by 'sub/camfort.toml'"), "{complaint}");
     assert!(complaint.contains("--config"), "{complaint}");
-    let named = settings(&folder, &["sub", "other", "--config", "camfort.toml"]);
-    assert!(line(&named, "marker").ends_with(" camfort.toml:1"), "{named}");
+    let explicit_settings = settings(&folder, &["sub", "other", "--config", "camfort.toml"]);
+    assert!(line(&explicit_settings, "marker").ends_with(" camfort.toml:1"), "{explicit_settings}");
     assert!(line(&settings(&folder, &["sub", "--config", "/dev/null"]), "marker").ends_with("default"));
 }
 
@@ -141,9 +141,9 @@ fn an_error_in_a_file_is_reported_with_its_location() {
         ("include-paths = { a = 1 }\n", "1:17: invalid type: map, expected a list of strings"),
     ];
     for (text, expected) in cases {
-        let said = complaint(text.as_bytes());
-        assert!(said.starts_with(&format!("error: camfort.toml:{expected}")), "{text}\n{said}");
-        assert_eq!(said.lines().count(), 1, "{said}");
+        let message = complaint(text.as_bytes());
+        assert!(message.starts_with(&format!("error: camfort.toml:{expected}")), "{text}\n{message}");
+        assert_eq!(message.lines().count(), 1, "{message}");
     }
     assert_eq!(complaint(b"# \xff\n"), "error: camfort.toml:1:3: the file is not valid UTF-8\n");
     let missing = complaint_in(&folder, &["a.f90", "--config", "none.toml"]);
@@ -162,17 +162,17 @@ fn some_files_are_read_in_another_form() {
              [[files]]\nglob = \"free.*\"\nform = \"free\"\n",
         ),
     ]);
-    let of =
+    let report_for =
         |arguments: &[&str]| folder.run(&[&["infer", "--report", "--format", "concise"], arguments].concat()).output;
     let expected = "free.f:5:5: stencil readOnce, backward(depth=1, dim=1) :: a\n\
                     old/wide.f:5:4: stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
-    assert_eq!(of(&["free.f", "old"]), expected);
+    assert_eq!(report_for(&["free.f", "old"]), expected);
     // `debug` reads the files with the same settings as `infer`.
     let statements =
         |arguments: &[&str]| folder.run(&[&["debug", "statements", "old/wide.f"], arguments].concat()).output;
     assert!(statements(&[]).contains("b(i)=a(i-1)"));
-    let otherwise = ["--config", "/dev/null", "--form", "fixed", "--fixed-line-length", "72"];
-    assert!(!statements(&otherwise).contains("b(i)=a(i-1)"));
+    let overriding_options = ["--config", "/dev/null", "--form", "fixed", "--fixed-line-length", "72"];
+    assert!(!statements(&overriding_options).contains("b(i)=a(i-1)"));
 }
 
 #[test]
@@ -191,8 +191,8 @@ fn directories_and_macros_count_from_the_file() {
     let report = ["infer", "--report", "--format", "concise", "-v"];
     let specification = "stencil readOnce, backward(depth=1, dim=1) :: a\n";
     assert_eq!(folder.run(&[&report[..], &["src"]].concat()).output, format!("src/a.F90:6:5: {specification}"));
-    let within = folder.run_in("src/gen", &[&report[..], &[".."]].concat());
-    assert_eq!(within.output, format!("../a.F90:6:5: {specification}"));
+    let nested_run = folder.run_in("src/gen", &[&report[..], &[".."]].concat());
+    assert_eq!(nested_run.output, format!("../a.F90:6:5: {specification}"));
     // A file that is named explicitly is not excluded.
     assert_eq!(
         folder.run(&[&report[..], &["src/gen/b.f90"]].concat()).output,
@@ -204,23 +204,26 @@ fn directories_and_macros_count_from_the_file() {
 fn severities_change_the_output_and_the_exit_status() {
     let contradicted = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
     let folder = Folder::with(&[("a.f90", &contradicted), ("b.f90", "x = +*\nend\n")]);
-    let ran = |config: &str| {
+    let run_with = |config: &str| {
         fs::write(folder.path("camfort.toml"), config).unwrap();
-        let ran = folder.run(&["infer", "--format", "concise", "a.f90", "b.f90"]);
+        let outcome = folder.run(&["infer", "--format", "concise", "a.f90", "b.f90"]);
         let codes: Vec<String> =
-            ran.output.lines().map(|line| line.split(": ").nth(1).unwrap_or_default().to_owned()).collect();
-        (codes.join(", "), ran.status)
+            outcome.output.lines().map(|line| line.split(": ").nth(1).unwrap_or_default().to_owned()).collect();
+        (codes.join(", "), outcome.status)
     };
-    assert_eq!(ran(""), ("S010 error, F001 warning".into(), 1));
-    assert_eq!(ran("[rules]\ns010 = \"warning\"\n"), ("S010 warning, F001 warning".into(), 0));
-    assert_eq!(ran("error-on-warning = true\n[rules]\nS010 = \"warning\"\n"), ("S010 warning, F001 warning".into(), 1));
-    assert_eq!(ran("[rules]\nregion-differs = \"off\"\nF001 = \"error\"\n"), ("F001 error".into(), 1));
+    assert_eq!(run_with(""), ("S010 error, F001 warning".into(), 1));
+    assert_eq!(run_with("[rules]\ns010 = \"warning\"\n"), ("S010 warning, F001 warning".into(), 0));
+    assert_eq!(
+        run_with("error-on-warning = true\n[rules]\nS010 = \"warning\"\n"),
+        ("S010 warning, F001 warning".into(), 1)
+    );
+    assert_eq!(run_with("[rules]\nregion-differs = \"off\"\nF001 = \"error\"\n"), ("F001 error".into(), 1));
     // A file with a wrong specification is never edited, whatever the rule's severity.
     assert_eq!(fs::read_to_string(folder.path("a.f90")).unwrap(), contradicted);
     // Turning F002 off hides the message, but the run still fails.
     fs::write(folder.path("camfort.toml"), "[rules]\nF002 = \"off\"\n").unwrap();
-    let ran = folder.run(&["infer", "--format", "concise", "none.f90"]);
-    assert_eq!((ran.output.as_str(), ran.status), ("", 2));
+    let outcome = folder.run(&["infer", "--format", "concise", "none.f90"]);
+    assert_eq!((outcome.output.as_str(), outcome.status), ("", 2));
 }
 
 #[test]
@@ -238,8 +241,11 @@ fn the_command_line_wins() {
 #[test]
 fn a_directory_by_the_name_of_a_configuration_is_an_error() {
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml/inside", "")]);
-    let ran = folder.run(&["check", "a.f90"]);
-    assert_eq!((ran.status, ran.notes.as_str()), (2, "error: cannot read 'camfort.toml': not a regular file\n"));
+    let outcome = folder.run(&["check", "a.f90"]);
+    assert_eq!(
+        (outcome.status, outcome.notes.as_str()),
+        (2, "error: cannot read 'camfort.toml': not a regular file\n")
+    );
 }
 
 #[test]
@@ -268,8 +274,8 @@ fn the_example_of_the_manual_is_a_configuration() {
 fn too_many_globs_are_reported_with_their_key() {
     let globs: Vec<String> = (0..1000).map(|number| format!("\"{number}{}\"", "*x".repeat(100))).collect();
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml", &format!("exclude = [{}]\n", globs.join(",")))]);
-    let said = complaint_in(&folder, &["a.f90"]);
-    assert!(said.starts_with("error: exclude: too many globs"), "{said}");
+    let message = complaint_in(&folder, &["a.f90"]);
+    assert!(message.starts_with("error: exclude: too many globs"), "{message}");
 }
 
 #[cfg(unix)]
@@ -289,37 +295,43 @@ fn a_setting_can_be_typed() {
         ("camfort.toml", "form = \"fixed\"\ndefines = [\"A\"]\n[rules]\nmodule-not-found = \"off\"\n"),
     ]);
     let typed = ["--config", "form = 'free'", "--config", "rules.F004='note'", "--config", "exclude=['x']", "src"];
-    let shown = settings(&folder, &typed);
-    assert!(line(&shown, "form").starts_with("form = \"free\"") && line(&shown, "form").ends_with("# command line"));
-    assert!(line(&shown, "defines").ends_with("# camfort.toml:2"), "{shown}");
-    assert!(line(&shown, "exclude").ends_with("# command line"), "{shown}");
-    assert!(shown.contains("\"F004\" = \"note\"") && !shown.contains("module-not-found"), "{shown}");
+    let shown_settings = settings(&folder, &typed);
+    assert!(
+        line(&shown_settings, "form").starts_with("form = \"free\"")
+            && line(&shown_settings, "form").ends_with("# command line")
+    );
+    assert!(line(&shown_settings, "defines").ends_with("# camfort.toml:2"), "{shown_settings}");
+    assert!(line(&shown_settings, "exclude").ends_with("# command line"), "{shown_settings}");
+    assert!(
+        shown_settings.contains("\"F004\" = \"note\"") && !shown_settings.contains("module-not-found"),
+        "{shown_settings}"
+    );
     assert!(settings(&folder, &["--config", "form='fixed'", "--form", "free", "src"]).contains("form = \"free\""));
-    let said = |setting: &str| complaint_in(&folder, &["--config", setting, "src"]);
-    assert_eq!(said("fom = 1"), "error: --config 'fom = 1': unknown key 'fom'; did you mean 'form'?\n");
-    assert!(said("form = 'fre'").starts_with("error: --config 'form = 'fre'': unknown value 'fre'"));
-    assert!(said("form = ").starts_with("error: --config 'form = ': "));
+    let complaint_for = |setting: &str| complaint_in(&folder, &["--config", setting, "src"]);
+    assert_eq!(complaint_for("fom = 1"), "error: --config 'fom = 1': unknown key 'fom'; did you mean 'form'?\n");
+    assert!(complaint_for("form = 'fre'").starts_with("error: --config 'form = 'fre'': unknown value 'fre'"));
+    assert!(complaint_for("form = ").starts_with("error: --config 'form = ': "));
     assert_eq!(
         complaint_in(&folder, &["--config", "a", "--config", "b", "src"]),
         "error: --config names more than one file\n"
     );
-    let alone = Folder::with(&[("a.f90", KERNEL)]);
-    assert!(settings(&alone, &["--config", "nontrivial = true", "a.f90"]).contains("nontrivial = true"));
+    let unconfigured_folder = Folder::with(&[("a.f90", KERNEL)]);
+    assert!(settings(&unconfigured_folder, &["--config", "nontrivial = true", "a.f90"]).contains("nontrivial = true"));
 }
 
 #[test]
 fn rules_have_other_severities_in_some_files() {
-    let wrong = KERNEL.replace("    b(i)", "    != stencil pointed(dim=1) :: a\n    b(i)");
+    let faulty_source = KERNEL.replace("    b(i)", "    != stencil pointed(dim=1) :: a\n    b(i)");
     let config = "[rules]\nS010 = \"warning\"\n[[files]]\nglob = \"old/**\"\nrules = { region-differs = \"off\" }\n";
-    let folder = Folder::with(&[("a.f90", &wrong), ("old/a.f90", &wrong), ("camfort.toml", config)]);
-    let ran = folder.run(&["check", "--format", "concise", "."]);
-    assert_eq!((ran.status, ran.output.lines().count()), (0, 1), "{}", ran.output);
-    assert!(ran.output.starts_with("./a.f90:6:5: S010 warning"), "{}", ran.output);
+    let folder = Folder::with(&[("a.f90", &faulty_source), ("old/a.f90", &faulty_source), ("camfort.toml", config)]);
+    let outcome = folder.run(&["check", "--format", "concise", "."]);
+    assert_eq!((outcome.status, outcome.output.lines().count()), (0, 1), "{}", outcome.output);
+    assert!(outcome.output.starts_with("./a.f90:6:5: S010 warning"), "{}", outcome.output);
     assert!(settings(&folder, &["."]).contains("rules = { \"region-differs\" = \"off\" }"));
     // A rule that is turned off is not fixed either.
     folder.run(&["check", "--fix", "--fix-specs", "."]);
-    assert_eq!(folder.text("old/a.f90"), wrong);
-    assert_ne!(folder.text("a.f90"), wrong);
+    assert_eq!(folder.text("old/a.f90"), faulty_source);
+    assert_ne!(folder.text("a.f90"), faulty_source);
 }
 
 #[test]

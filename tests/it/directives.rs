@@ -66,12 +66,15 @@ fn every_example_is_understood_in_both_forms() {
 #[test]
 fn the_examples_use_every_directive_and_clause() {
     for (api, examples) in standards() {
-        let all = [examples.r#loop, examples.block, examples.other].concat();
+        let all_examples = [examples.r#loop, examples.block, examples.other].concat();
         for leaf in directive_names(api) {
-            assert!(all.iter().any(|example| example.starts_with(leaf.name())), "{}", leaf.name());
+            assert!(all_examples.iter().any(|example| example.starts_with(leaf.name())), "{}", leaf.name());
         }
         for name in clause_names(api) {
-            assert!(all.iter().any(|example| example.split([' ', '(']).skip(1).any(|word| word == name)), "{name}");
+            assert!(
+                all_examples.iter().any(|example| example.split([' ', '(']).skip(1).any(|word| word == name)),
+                "{name}"
+            );
         }
     }
 }
@@ -156,7 +159,7 @@ fn a_fault_spoils_its_whole_nest_and_no_other() {
     for faulty in ["!$omp crtical", "!$omp flush (a", "!$omp single", "!$omp do", "!$omp end master", "!$omp& nowait"] {
         let nest = |inner: &str| format!("!$omp parallel\n!$omp do\ndo\nend do\n{inner}\na = 1\n!$omp end parallel\n");
         let directives = parse("a.f90", &format!("{}{}end\n", nest(""), nest(faulty)));
-        let understood: Vec<bool> = directives.regions.iter().map(|region| region.is_understood).collect();
-        assert_eq!(understood[..4], [true, true, false, false], "{faulty}");
+        let parsed_flags: Vec<bool> = directives.regions.iter().map(|region| region.is_understood).collect();
+        assert_eq!(parsed_flags[..4], [true, true, false, false], "{faulty}");
     }
 }

@@ -41,14 +41,15 @@ fn between<'a>(text: &'a str, open: &str, close: &str) -> Vec<&'a str> {
 
 /// Returns the words, without surrounding punctuation.
 fn words(prose: &str) -> Vec<&str> {
-    let is_mark = |c: char| c.is_whitespace() || "`'\"()[]<>,;:|#".contains(c);
+    let is_mark = |character: char| character.is_whitespace() || "`'\"()[]<>,;:|#".contains(character);
     prose.split(is_mark).map(|word| word.trim_end_matches('.')).collect()
 }
 
 /// Returns the anchor that Markdown renderers generate for a heading.
 fn anchor(heading: &str) -> String {
-    let kept = heading.trim().chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_'));
-    kept.map(|c| if c == ' ' { '-' } else { c.to_ascii_lowercase() }).collect()
+    let allowed_characters =
+        heading.trim().chars().filter(|character| character.is_alphanumeric() || matches!(character, ' ' | '-' | '_'));
+    allowed_characters.map(|character| if character == ' ' { '-' } else { character.to_ascii_lowercase() }).collect()
 }
 
 /// Returns whether a path exists. Its last component may contain one `*`.
@@ -122,7 +123,10 @@ fn names_of_files_are_portable() {
     for entry in folders.iter().flat_map(|folder| walkdir::WalkDir::new(root().join(folder))) {
         let entry = entry.unwrap();
         let name = entry.file_name().to_str().unwrap();
-        assert!(!name.contains(|c: char| c.is_control() || "<>:\"\\|?*".contains(c)), "Windows has no file '{name}'");
+        assert!(
+            !name.contains(|character: char| character.is_control() || "<>:\"\\|?*".contains(character)),
+            "Windows has no file '{name}'"
+        );
         count += 1;
     }
     assert!(count > 400, "only {count} files and folders were found");
@@ -176,11 +180,13 @@ fn comment_blocks(source: &str) -> Vec<CommentBlock> {
     let lines: Vec<(usize, &str)> = (1..).zip(source.lines().map(str::trim_start)).collect();
     let kind = |line: &str| (line.starts_with("//"), line.starts_with("//!"));
     let mut blocks = Vec::new();
-    for run in lines.chunk_by(|(_, one), (_, next)| kind(one) == kind(next)) {
+    for run in lines.chunk_by(|(_, previous), (_, next)| kind(previous) == kind(next)) {
         let (line, first) = run[0];
         let (is_comment, _) = kind(first);
         if is_comment {
-            let words = run.iter().flat_map(|(_, text)| text.split(|c: char| !c.is_alphanumeric() && c != '_'));
+            let words = run
+                .iter()
+                .flat_map(|(_, text)| text.split(|character: char| !character.is_alphanumeric() && character != '_'));
             let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
             blocks.push(CommentBlock { line, words: format!(" {} ", words.join(" ").to_lowercase()) });
         }
@@ -199,8 +205,8 @@ fn comments_use_standard_terms() {
     let mut faults = Vec::new();
     for file in files.filter(|file| file.extension().is_some_and(|extension| extension == "rs")) {
         for block in comment_blocks(&std::fs::read_to_string(&file).unwrap()) {
-            for (phrase, better) in dialect_in(&block) {
-                faults.push(format!("{}:{}: '{phrase}' (try '{better}')", file.display(), block.line));
+            for (phrase, replacement) in dialect_in(&block) {
+                faults.push(format!("{}:{}: '{phrase}' (try '{replacement}')", file.display(), block.line));
             }
         }
     }
@@ -210,7 +216,7 @@ fn comments_use_standard_terms() {
 #[test]
 fn dialect_is_found_across_lines_but_not_in_code_or_inside_words() {
     let source = "//! Gives\n//! back a value.\n/// A personal note on `anew_count`.\nfn anew() {}\n  // Begin anew.\n";
-    let found: Vec<_> = comment_blocks(source).iter().map(|one| (one.line, dialect_in(one))).collect();
-    let (returns, again) = (vec![("gives back", "returns")], vec![("anew", "again")]);
-    assert_eq!(found, [(1, returns), (3, vec![]), (5, again)]);
+    let actual: Vec<_> = comment_blocks(source).iter().map(|block| (block.line, dialect_in(block))).collect();
+    let (returns, anew_hits) = (vec![("gives back", "returns")], vec![("anew", "again")]);
+    assert_eq!(actual, [(1, returns), (3, vec![]), (5, anew_hits)]);
 }

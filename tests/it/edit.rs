@@ -143,8 +143,8 @@ mod unix {
     #[test]
     fn a_symbolic_link_stays_one_and_its_file_is_replaced() {
         let folder = tempfile::tempdir().unwrap();
-        let elsewhere = tempfile::tempdir().unwrap();
-        let file = elsewhere.path().join("real.f90");
+        let other_folder = tempfile::tempdir().unwrap();
+        let file = other_folder.path().join("real.f90");
         let link = folder.path().join("link.f90");
         fs::write(&file, "old").unwrap();
         symlink(&file, &link).unwrap();
@@ -162,6 +162,6 @@ fn names_in_a_diff_lead_nowhere_else() {
         String::from_utf8(diff).unwrap().lines().next().unwrap().to_owned()
     };
     assert_eq!(header("src/../w.f90"), "--- a/w.f90");
-    let outside = std::env::current_dir().unwrap().parent().unwrap().join("w.f90");
-    assert_eq!(header("../w.f90"), format!("--- a{}", outside.display()));
+    let outside_path = std::env::current_dir().unwrap().parent().unwrap().join("w.f90");
+    assert_eq!(header("../w.f90"), format!("--- a{}", outside_path.display()));
 }

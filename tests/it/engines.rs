@@ -36,15 +36,15 @@ fn comparisons() -> Vec<(Formula, Vec<bool>)> {
         (RelationalOperator::Greater, i64::gt),
         (RelationalOperator::GreaterEqual, i64::ge),
     ];
-    let mut found = Vec::new();
-    for (relation, holds) in relations {
+    let mut cases = Vec::new();
+    for (relation, predicate) in relations {
         for (factor, bound) in [(1, 0), (1, 1), (1, 2), (-1, 1), (2, 1), (-2, 3)] {
             let multiple = arithmetic(FormulaOperator::Multiply, integer(factor), variable());
-            let truths = VALUES.map(|n| holds(&(factor * n), &bound)).collect();
-            found.push((compare(relation, multiple, integer(bound)), truths));
+            let truths = VALUES.map(|n| predicate(&(factor * n), &bound)).collect();
+            cases.push((compare(relation, multiple, integer(bound)), truths));
         }
     }
-    found
+    cases
 }
 
 /// Evaluates a condition for all values of `n`.
@@ -64,15 +64,15 @@ fn simplification_keeps_the_meaning_of_conditions() {
     for (left, in_left) in &comparisons {
         assert_eq!(truths(&not(left)), in_left.iter().map(|truth| !truth).collect::<Vec<_>>(), "{left:?}");
         for (right, in_right) in &comparisons {
-            let both = |connect: fn(bool, bool) -> bool| -> Vec<bool> {
+            let combine = |connect: fn(bool, bool) -> bool| -> Vec<bool> {
                 in_left.iter().zip(in_right).map(|(left, right)| connect(*left, *right)).collect()
             };
             let pair = || [left.clone(), right.clone()];
-            assert_eq!(truths(&all(pair())), both(|left, right| left && right), "{:?}", pair());
-            assert_eq!(truths(&any(pair())), both(|left, right| left || right), "{:?}", pair());
+            assert_eq!(truths(&all(pair())), combine(|left, right| left && right), "{:?}", pair());
+            assert_eq!(truths(&any(pair())), combine(|left, right| left || right), "{:?}", pair());
             if left != right && implies(left, right) {
                 implications += 1;
-                assert!(!both(|left, right| left && !right).contains(&true), "{:?}", pair());
+                assert!(!combine(|left, right| left && !right).contains(&true), "{:?}", pair());
             }
         }
     }

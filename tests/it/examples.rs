@@ -31,8 +31,9 @@ fn analyse_alone<A: Analysis>(path: &Path, options: A::Options) -> A::Outcome {
 fn the_inferred_specifications_hold_and_none_is_missing() {
     for path in [files_in("corpus/examples"), files_in("tests/fixtures/infer")].concat() {
         let outcome = analyse_alone::<Check>(&path, CheckOptions { require: Require::All, ..CheckOptions::default() });
-        let wrong: Vec<_> = outcome.findings.iter().filter(|finding| finding.rule.code.starts_with('S')).collect();
-        assert!(wrong.is_empty(), "{wrong:#?}");
+        let stencil_findings: Vec<_> =
+            outcome.findings.iter().filter(|finding| finding.rule.code.starts_with('S')).collect();
+        assert!(stencil_findings.is_empty(), "{stencil_findings:#?}");
         assert_eq!(outcome.verdicts.holding, outcome.verdicts.specifications, "{}", path.display());
     }
 }
@@ -44,9 +45,9 @@ fn check_counts_every_specification() {
         text.is_some_and(|text| text.starts_with("stencil ") || text.starts_with("access "))
     };
     for path in files_in("tests/fixtures/marked/check") {
-        let written = std::fs::read_to_string(&path).unwrap().lines().filter(is_specification).count();
-        let counted = analyse_alone::<Check>(&path, CheckOptions::default()).verdicts.specifications;
-        assert!(counted >= written, "{}: {counted} of {written}", path.display());
+        let written_count = std::fs::read_to_string(&path).unwrap().lines().filter(is_specification).count();
+        let checked_count = analyse_alone::<Check>(&path, CheckOptions::default()).verdicts.specifications;
+        assert!(checked_count >= written_count, "{}: {checked_count} of {written_count}", path.display());
     }
 }
 
@@ -69,8 +70,8 @@ fn the_first_command_of_the_readme_shows_comments_and_changes_no_file() {
     let (_, command) = readme.lines().find_map(|line| line.split_once("cargo run -- ")).unwrap();
     let sources = || fortran_files(&root().join("corpus")).into_iter().map(|path| std::fs::read(path).unwrap());
     let before: Vec<_> = sources().collect();
-    let ran = Folder::with(&[]).run_in(root().to_str().unwrap(), &command.split_whitespace().collect::<Vec<_>>());
-    assert_eq!(ran.status, 0, "{}", ran.notes);
-    assert!(ran.output.lines().filter(|line| line.starts_with('+') && line.contains("= stencil ")).count() >= 5);
+    let result = Folder::with(&[]).run_in(root().to_str().unwrap(), &command.split_whitespace().collect::<Vec<_>>());
+    assert_eq!(result.status, 0, "{}", result.notes);
+    assert!(result.output.lines().filter(|line| line.starts_with('+') && line.contains("= stencil ")).count() >= 5);
     assert!(sources().eq(before));
 }

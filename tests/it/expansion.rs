@@ -47,12 +47,16 @@ fn the_commands_of_a_configuration_that_was_found_are_not_run() {
     for command in commands {
         let folder = Folder::with(&[&FILES[..], &[("old/a.f90", crate::common::KERNEL)]].concat());
         let path = if command[0] == "debug" { "src/a.fypp" } else { "src" };
-        let ran = folder.run(&[command, &[path]].concat());
-        assert!(ran.notes.contains("camfort.toml:3: 'awk -f ../expand.awk' was not run"), "{command:?}: {}", ran.notes);
+        let outcome = folder.run(&[command, &[path]].concat());
+        assert!(
+            outcome.notes.contains("camfort.toml:3: 'awk -f ../expand.awk' was not run"),
+            "{command:?}: {}",
+            outcome.notes
+        );
         assert!(!folder.path("src/was_run").exists(), "{command:?}");
-        for allowing in [&["--allow-commands"][..], &["--config", "camfort.toml"]] {
-            let ran = folder.run(&[command, &[path], allowing].concat());
-            assert!(!ran.notes.contains("was not run"), "{command:?}: {}", ran.notes);
+        for allowing_options in [&["--allow-commands"][..], &["--config", "camfort.toml"]] {
+            let outcome = folder.run(&[command, &[path], allowing_options].concat());
+            assert!(!outcome.notes.contains("was not run"), "{command:?}: {}", outcome.notes);
             assert!(folder.path("src/was_run").exists(), "{command:?}");
             std::fs::remove_file(folder.path("src/was_run")).unwrap();
         }
@@ -65,8 +69,8 @@ fn expanded_text_is_read_and_the_file_is_edited() {
     let report = folder.run(&["infer", "--report", "--why", "src", "--allow-commands", "--format", "concise"]).output;
     assert!(report.contains("src/a.fypp:7:5: stencil readOnce, backward(depth=1, dim=1) :: a"), "{report}");
     assert!(report.contains("src/a.fypp:11:5:") && report.contains("inside-macro"), "{report}");
-    let ran = folder.run(&["infer", "src", "--allow-commands"]);
-    assert_eq!(ran.status, 0, "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["infer", "src", "--allow-commands"]);
+    assert_eq!(outcome.status, 0, "{}{}", outcome.output, outcome.notes);
     let specification = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n";
     assert_eq!(folder.text("src/a.fypp"), SOURCE.replace("    b(i)", &format!("{specification}    b(i)")));
     let checked = folder.run(&["check", "src", "--allow-commands", "--error-on-warning"]);
@@ -86,14 +90,14 @@ fn without_a_working_command_the_file_is_read_unexpanded() {
     ] {
         let configuration = format!("files = [{{ glob = \"*.fypp\", preprocess = \"{command}\" }}]\n");
         let folder = Folder::with(&[("a.fypp", SOURCE), ("camfort.toml", &configuration)]);
-        let ran = folder.run(&["infer", "--report", "a.fypp", "--allow-commands", "--format", "concise"]);
-        assert!(ran.output.contains("F001") && ran.output.contains(reason), "{command}: {}", ran.output);
-        assert!(ran.output.contains("backward(depth=1, dim=1) :: a"), "{command}: {}", ran.output);
+        let outcome = folder.run(&["infer", "--report", "a.fypp", "--allow-commands", "--format", "concise"]);
+        assert!(outcome.output.contains("F001") && outcome.output.contains(reason), "{command}: {}", outcome.output);
+        assert!(outcome.output.contains("backward(depth=1, dim=1) :: a"), "{command}: {}", outcome.output);
     }
-    let same =
+    let identity_folder =
         Folder::with(&[("a.fypp", SOURCE), ("camfort.toml", "files = [{ glob = \"*\", preprocess = \"cat\" }]\n")]);
-    let ran = same.run(&["infer", "--report", "a.fypp", "--allow-commands"]);
-    assert!(!ran.output.contains("F001"), "{}", ran.output);
+    let outcome = identity_folder.run(&["infer", "--report", "a.fypp", "--allow-commands"]);
+    assert!(!outcome.output.contains("F001"), "{}", outcome.output);
 }
 
 #[test]
@@ -101,8 +105,8 @@ fn a_large_text_passes_through_a_command() {
     let text = format!("subroutine s\nreal :: x\n{}end\n", "x = 1\n".repeat(100_000));
     let folder =
         Folder::with(&[("a.f90", &text), ("camfort.toml", "files = [{ glob = \"*\", preprocess = \"cat\" }]\n")]);
-    let ran = folder.run(&["check", "a.f90", "--allow-commands"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    let outcome = folder.run(&["check", "a.f90", "--allow-commands"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
 }
 
 #[test]
@@ -134,13 +138,16 @@ define = [\"N_LAST=9\"]
 ";
     let folder = Folder::with(&[("a.f90", source), ("b.f90", source), ("a.f", fixed), ("camfort.toml", tables)]);
     let tree = |path: &str| folder.run(&["debug", "unparse", path]).output.to_lowercase();
-    let (of_a, of_b, of_fixed) = (tree("a.f90"), tree("b.f90"), tree("a.f"));
-    assert!(of_a.contains("do i = 1, 9") && of_b.contains("do i = 1, n_last"), "{of_a}{of_b}");
-    let not_understood = |path: &str| folder.run(&["check", "--format", "concise", path]).output;
-    assert_eq!(not_understood("a.f90"), "");
-    assert!(not_understood("b.f90").contains("b.f90:3:3: F001 warning"), "{}", not_understood("b.f90"));
-    assert_eq!(not_understood("a.f"), "");
-    assert!(of_fixed.contains("integ :: a(3)") && of_fixed.contains("integer :: x"), "{of_fixed}");
-    let shown = folder.run(&["check", "--show-settings", "a.f90"]).output;
-    assert!(shown.contains("types = [\"calr\", \"integ\"]") && shown.contains("define = [\"N_LAST=9\"]"), "{shown}");
+    let (tree_a, tree_b, fixed_form_tree) = (tree("a.f90"), tree("b.f90"), tree("a.f"));
+    assert!(tree_a.contains("do i = 1, 9") && tree_b.contains("do i = 1, n_last"), "{tree_a}{tree_b}");
+    let findings_in = |path: &str| folder.run(&["check", "--format", "concise", path]).output;
+    assert_eq!(findings_in("a.f90"), "");
+    assert!(findings_in("b.f90").contains("b.f90:3:3: F001 warning"), "{}", findings_in("b.f90"));
+    assert_eq!(findings_in("a.f"), "");
+    assert!(fixed_form_tree.contains("integ :: a(3)") && fixed_form_tree.contains("integer :: x"), "{fixed_form_tree}");
+    let shown_settings = folder.run(&["check", "--show-settings", "a.f90"]).output;
+    assert!(
+        shown_settings.contains("types = [\"calr\", \"integ\"]") && shown_settings.contains("define = [\"N_LAST=9\"]"),
+        "{shown_settings}"
+    );
 }

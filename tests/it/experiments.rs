@@ -45,27 +45,28 @@ fn program(rank: usize, specification: &str, variants: &[Reads]) -> (String, Vec
 /// Returns which variants are reported, and asserts that each finding has an expected rule.
 fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
     let project = Project::load(&[], SourceOptions::default());
-    let (bare, _) = program(rank, "", std::slice::from_ref(right));
-    let inferred = analyse::<Infer>(&project.view(Path::new("right.f90"), bare.as_bytes()), InferOptions::default());
+    let (unspecified_source, _) = program(rank, "", std::slice::from_ref(right));
+    let inferred =
+        analyse::<Infer>(&project.view(Path::new("right.f90"), unspecified_source.as_bytes()), InferOptions::default());
     let specifications = &inferred.inference.computations[0].specifications;
     assert_eq!(specifications.len(), 1, "{specifications:?}");
     let (text, lines) = program(rank, &specifications[0].text, variants);
     let result = analyse::<Check>(&project.view(Path::new("variants.f90"), text.as_bytes()), CheckOptions::default());
     assert_eq!(result.verdicts.specifications, variants.len());
-    let mut wrong = BTreeSet::new();
+    let mut reported_lines = BTreeSet::new();
     for finding in &result.findings {
         assert!(CAUGHT.contains(&finding.rule.code), "{finding:?}");
-        assert!(wrong.insert(finding.location.start.line), "two findings on one line: {finding:?}");
+        assert!(reported_lines.insert(finding.location.start.line), "two findings on one line: {finding:?}");
     }
-    assert_eq!(result.verdicts.holding, variants.len() - wrong.len());
-    lines.iter().map(|line| wrong.contains(line)).collect()
+    assert_eq!(result.verdicts.holding, variants.len() - reported_lines.len());
+    lines.iter().map(|line| reported_lines.contains(line)).collect()
 }
 
-fn is_permutation(one: &Reads, other: &Reads) -> bool {
-    let (mut one, mut other) = (one.clone(), other.clone());
-    one.sort();
-    other.sort();
-    one == other
+fn is_permutation(left: &Reads, right: &Reads) -> bool {
+    let (mut left, mut right) = (left.clone(), right.clone());
+    left.sort();
+    right.sort();
+    left == right
 }
 
 /// Returns all sequences of `count` offsets from -1, 0 and 1.
@@ -78,10 +79,10 @@ fn choices(count: u32) -> impl Iterator<Item = Vec<i64>> {
 fn only_permutations_of_the_jacobi_kernel_pass() {
     let right: Reads = vec![vec![-1, 0], vec![1, 0], vec![0, 1], vec![0, -1]];
     let variants: Vec<Reads> = choices(8).map(|offsets| offsets.chunks(2).map(<[i64]>::to_vec).collect()).collect();
-    let caught = caught(2, &right, &variants);
-    assert_eq!((variants.len(), caught.iter().filter(|caught| **caught).count()), (6561, 6537));
-    for (variant, caught) in variants.iter().zip(caught) {
-        assert_eq!(caught, !is_permutation(variant, &right), "{variant:?}");
+    let detections = caught(2, &right, &variants);
+    assert_eq!((variants.len(), detections.iter().filter(|is_caught| **is_caught).count()), (6561, 6537));
+    for (variant, is_caught) in variants.iter().zip(detections) {
+        assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
     }
 }
 
@@ -89,10 +90,10 @@ fn only_permutations_of_the_jacobi_kernel_pass() {
 fn only_permutations_of_the_three_point_kernel_pass() {
     let right: Reads = vec![vec![-1], vec![0], vec![1]];
     let variants: Vec<Reads> = choices(3).map(|offsets| offsets.iter().map(|&offset| vec![offset]).collect()).collect();
-    let caught = caught(1, &right, &variants);
-    assert_eq!(caught.iter().filter(|caught| !**caught).count(), 6);
-    for (variant, caught) in variants.iter().zip(caught) {
-        assert_eq!(caught, !is_permutation(variant, &right), "{variant:?}");
+    let detections = caught(1, &right, &variants);
+    assert_eq!(detections.iter().filter(|is_caught| !**is_caught).count(), 6);
+    for (variant, is_caught) in variants.iter().zip(detections) {
+        assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
     }
 }
 
@@ -118,8 +119,8 @@ fn only_permutations_of_the_seven_point_kernel_pass() {
         let mut variant = right.clone();
         // Purely random variants are almost never close to the original. So some are permutations, some differ in one
         // or two subscripts, and the rest are random.
-        for at in (1..variant.len()).rev() {
-            variant.swap(at, random(at as u64 + 1) as usize);
+        for position in (1..variant.len()).rev() {
+            variant.swap(position, random(position as u64 + 1) as usize);
         }
         let changes = if number % 10 == 9 { 21 } else { number % 3 };
         for _ in 0..changes {
@@ -127,10 +128,10 @@ fn only_permutations_of_the_seven_point_kernel_pass() {
         }
         variants.push(variant);
     }
-    let caught = caught(3, &right, &variants);
-    let passed = caught.iter().filter(|caught| !**caught).count();
-    assert!((1000..2200).contains(&passed), "{passed} of 3000 passed");
-    for (variant, caught) in variants.iter().zip(caught) {
-        assert_eq!(caught, !is_permutation(variant, &right), "{variant:?}");
+    let detections = caught(3, &right, &variants);
+    let passed_count = detections.iter().filter(|is_caught| !**is_caught).count();
+    assert!((1000..2200).contains(&passed_count), "{passed_count} of 3000 passed");
+    for (variant, is_caught) in variants.iter().zip(detections) {
+        assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
     }
 }

@@ -37,8 +37,8 @@ struct Case {
 }
 
 fn location(path: &Path, line: u32, columns: (u32, u32)) -> Location {
-    let at = |column| LineColumn { line, column };
-    Location { path: path.to_path_buf(), start: at(columns.0), end: at(columns.1) }
+    let position_at = |column| LineColumn { line, column };
+    Location { path: path.to_path_buf(), start: position_at(columns.0), end: position_at(columns.1) }
 }
 
 /// Returns a finding with every optional part.
@@ -232,41 +232,42 @@ fn services_get_the_visible_findings_and_json_gets_everything() {
 
 #[test]
 fn a_file_that_two_files_include_is_reported_once() {
-    let twice = || {
+    let doubled_cases = || {
         let mut cases = ordinary();
         cases.extend(ordinary());
         cases
     };
     for format in [Format::Sarif, Format::Gitlab] {
-        let is_once = document(format, Severity::Note, &twice()) == document(format, Severity::Note, &ordinary());
+        let is_once =
+            document(format, Severity::Note, &doubled_cases()) == document(format, Severity::Note, &ordinary());
         assert!(is_once, "{format:?}");
     }
 }
 
 /// Returns a folder with a fixable finding, an unfixable finding and a clean file.
 fn checked_folder() -> Folder {
-    let wrong = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\r\n    b(i)");
+    let faulty_source = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\r\n    b(i)");
     let right = KERNEL.replace("    b(i)", "    != stencil readOnce, backward(depth=1, dim=1) :: a\n    b(i)");
     let malformed = KERNEL.replace("    b(i)", "    != stencil \u{1b} :: a\n    b(i)");
-    Folder::with(&[("a/wrong.f90", &wrong), ("a/right.f90", &right), ("b c.f90", &malformed)])
+    Folder::with(&[("a/wrong.f90", &faulty_source), ("a/right.f90", &right), ("b c.f90", &malformed)])
 }
 
 #[test]
 fn the_output_of_check_has_its_fixes() {
     let folder = checked_folder();
-    let of = |format: &str| folder.run(&["check", "-q", "--format", format, "."]).output;
-    let json: Value = serde_json::from_str(&of("json")).unwrap();
+    let output_in = |format: &str| folder.run(&["check", "-q", "--format", format, "."]).output;
+    let json: Value = serde_json::from_str(&output_in("json")).unwrap();
     let finding = &json["findings"][0];
     assert_eq!(finding["code"], "S010");
     let change = &finding["fix"]["changes"][0];
     assert_eq!(change["lines"][0], "    != stencil readOnce, backward(depth=1, dim=1) :: a");
     // SARIF has the same fix, with the file's own line ending.
-    let sarif: Value = serde_json::from_str(&of("sarif")).unwrap();
+    let sarif: Value = serde_json::from_str(&output_in("sarif")).unwrap();
     let replacement = &sarif["runs"][0]["results"][0]["fixes"][0]["artifactChanges"][0]["replacements"][0];
     let text = replacement["insertedContent"]["text"].as_str().unwrap();
     assert_eq!(text, format!("{}\r\n", change["lines"][0].as_str().unwrap()));
     assert_eq!(replacement["deletedRegion"]["startLine"], change["firstLine"]);
-    assert_eq!(of("junit").matches("<testcase").count(), 3);
+    assert_eq!(output_in("junit").matches("<testcase").count(), 3);
 }
 
 #[test]
@@ -278,8 +279,8 @@ fn the_commands_of_the_manual_for_ci_run() {
     for line in manual.lines().filter(|line| line.trim_start().starts_with(['-', 'r'])) {
         let Some((_, command)) = line.split_once("camfort-rs lint ") else { continue };
         let arguments: Vec<&str> = command.split_whitespace().take_while(|word| !["||", ">"].contains(word)).collect();
-        let ran = folder.run(&[&["lint"], arguments.as_slice()].concat());
-        assert_eq!(ran.status, 1, "{line}\n{}", ran.notes);
+        let outcome = folder.run(&[&["lint"], arguments.as_slice()].concat());
+        assert_eq!(outcome.status, 1, "{line}\n{}", outcome.notes);
         formats.extend(arguments.iter().skip_while(|word| **word != "--format").nth(1).copied());
     }
     assert_eq!(formats, ["sarif", "github", "junit", "gitlab"]);
@@ -298,8 +299,8 @@ fn a_fault_in_an_included_file_is_reported_once() {
     ]);
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"] {
         let printed = folder.run(&["check", ".", "--format", format]).output;
-        let told = if format == "junit" { "<failure" } else { "-D _OPENMP" };
-        assert_eq!(printed.matches(told).count(), 1, "{format}: {printed}");
+        let marker = if format == "junit" { "<failure" } else { "-D _OPENMP" };
+        assert_eq!(printed.matches(marker).count(), 1, "{format}: {printed}");
         assert!(!printed.contains("Expected"), "{format}: {printed}");
     }
     let defined = folder.run(&["check", ".", "-D", "_OPENMP"]).output;

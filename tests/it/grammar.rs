@@ -87,33 +87,34 @@ fn kind_of(example: &str, layout: &Layout) -> String {
 
 #[test]
 fn every_example_gives_its_statement() {
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for form in &grammar().statement {
         assert!(!form.examples.is_empty(), "{} ({}, {}) has no example", form.name, form.rule, form.standard);
         for example in &form.examples {
-            let found = kind_of(example, &form.form);
-            if found != form.kind {
-                wrong.push(format!("{}: `{example}` gives {found}", form.name));
+            let actual_kind = kind_of(example, &form.form);
+            if actual_kind != form.kind {
+                failures.push(format!("{}: `{example}` gives {actual_kind}", form.name));
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
 fn every_rule_of_the_standards_has_an_example() {
     let grammar = grammar();
-    let listed = |rule: &String| grammar.statement.iter().any(|form| form.belongs_to(rule));
-    let missing: Vec<&String> = grammar.rules.values().flatten().filter(|rule| !listed(rule)).collect();
+    let has_example = |rule: &String| grammar.statement.iter().any(|form| form.belongs_to(rule));
+    let missing: Vec<&String> = grammar.rules.values().flatten().filter(|rule| !has_example(rule)).collect();
     assert!(missing.is_empty(), "no example for {missing:?}");
-    let known = |form: &Form| grammar.rules.values().flatten().any(|rule| rule.starts_with(&format!("{} ", form.rule)));
-    let strange: Vec<&str> = grammar
+    let has_known_rule =
+        |form: &Form| grammar.rules.values().flatten().any(|rule| rule.starts_with(&format!("{} ", form.rule)));
+    let unlisted_forms: Vec<&str> = grammar
         .statement
         .iter()
-        .filter(|form| form.rule.starts_with('R') && !known(form))
+        .filter(|form| form.rule.starts_with('R') && !has_known_rule(form))
         .map(|form| form.name.as_str())
         .collect();
-    assert!(strange.is_empty(), "the rules of {strange:?} are not in [rules]");
+    assert!(unlisted_forms.is_empty(), "the rules of {unlisted_forms:?} are not in [rules]");
 }
 
 /// The names in a statement in source order, each with its kind of access.
@@ -208,14 +209,14 @@ fn page(grammar: &Grammar) -> String {
         let number = form.rule.trim_start_matches("F2023 ").trim_start_matches('R');
         number.chars().take_while(|character| digits(*character)).collect::<String>().parse::<u32>().unwrap_or(u32::MAX)
     };
-    let of = |chosen: &dyn Fn(&Form) -> bool| {
+    let forms_where = |chosen: &dyn Fn(&Form) -> bool| {
         let mut forms: Vec<&Form> = grammar.statement.iter().filter(|form| chosen(form)).collect();
         forms.sort_by_key(order);
         forms
     };
-    let standard = of(&|form| form.rule.starts_with('R'));
-    let newest = of(&|form| form.rule.starts_with("F2023 R"));
-    let others: Vec<&Form> = grammar.statement.iter().filter(|form| !form.is_standard()).collect();
+    let standard = forms_where(&|form| form.rule.starts_with('R'));
+    let newest = forms_where(&|form| form.rule.starts_with("F2023 R"));
+    let nonstandard_forms: Vec<&Form> = grammar.statement.iter().filter(|form| !form.is_standard()).collect();
     let rules: usize = grammar.rules.values().map(Vec::len).sum();
     let examples: usize = grammar.statement.iter().map(|form| form.examples.len()).sum();
     format!(
@@ -228,7 +229,7 @@ fn page(grammar: &Grammar) -> String {
         grammar.statement.len(),
         table(&standard),
         table(&newest),
-        table(&others),
+        table(&nonstandard_forms),
     )
 }
 
@@ -239,6 +240,6 @@ fn the_page_in_docs_is_up_to_date() {
     if std::env::var_os("CAMFORT_WRITE_DOCS").is_some() {
         std::fs::write(&path, &page).expect("docs/ is there");
     }
-    let there = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(there == page, "the page is old; `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` regenerates it");
+    let stored_page = std::fs::read_to_string(&path).unwrap_or_default();
+    assert!(stored_page == page, "the page is old; `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` regenerates it");
 }

@@ -21,20 +21,20 @@ fn checked_namelist(count: usize) -> String {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_passes_many_checks() {
-    let ran = run(&["shapes", "--undecided"], &checked_namelist(4000));
-    assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
+    let outcome = run(&["shapes", "--undecided"], &checked_namelist(4000));
+    assert!(outcome.output.contains("a(4)"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_passes_many_calls_that_may_stop() {
-    let put = "subroutine put(x, m, k)\nreal :: x(m)\nif (k > m) error stop 'k'\nx(k) = 0\nend\n";
+    let callee = "subroutine put(x, m, k)\nreal :: x(m)\nif (k > m) error stop 'k'\nx(k) = 0\nend\n";
     let calls = each(4000, |k| format!("call put(x, m, {})", k + 1));
-    let ran = run(
+    let outcome = run(
         &["shapes", "--undecided"],
-        &format!("{put}subroutine s(x, m)\nreal :: x(m), a(3)\n{calls}a(4) = 0\nend\n"),
+        &format!("{callee}subroutine s(x, m)\nreal :: x(m), a(3)\n{calls}a(4) = 0\nend\n"),
     );
-    assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
+    assert!(outcome.output.contains("a(4)"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
@@ -43,32 +43,32 @@ fn shapes_passes_many_calls_that_may_change_many_arrays() {
     let arrays = each(2_500, |k| format!("real, allocatable :: v{k}(:, :, :, :)"));
     let calls = each(2_500, |k| format!("call unknown(v{k})"));
     let text = format!("module d\n{arrays}end module\nsubroutine s\nuse d\nreal :: a(3)\n{calls}a(4) = 0\nend\n");
-    let ran = run(&["shapes"], &text);
-    assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
+    let outcome = run(&["shapes"], &text);
+    assert!(outcome.output.contains("a(4)"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn shapes_reads_a_variable_after_a_long_chain_of_joins() {
     let joins = each(30_000, |k| format!("if (m == {k}) k = {k}"));
-    let ran = run(&["shapes"], &format!("subroutine s(k, m)\nreal :: a(3)\n{joins}m = k\na(4) = 0\nend\n"));
-    assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
+    let outcome = run(&["shapes"], &format!("subroutine s(k, m)\nreal :: a(3)\n{joins}m = k\na(4) = 0\nend\n"));
+    assert!(outcome.output.contains("a(4)"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn requires_lists_each_of_many_checks() {
-    let ran = run(&["requires"], &checked_namelist(4000));
-    assert_eq!(ran.output.matches(" exact ").count(), 4000, "{}", ran.notes);
+    let outcome = run(&["requires"], &checked_namelist(4000));
+    assert_eq!(outcome.output.matches(" exact ").count(), 4000, "{}", outcome.notes);
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn requires_says_where_it_cuts_a_long_chain_of_calls() {
     let link = |k| format!("subroutine s{k}(m)\nif (m == {k}) error stop 'm'\ncall s{}(m)\nend", k + 1);
-    let ran = run(&["requires", "--undecided", "--entry", "s0"], &(each(800, link) + "subroutine s800(m)\nend\n"));
-    assert!(ran.output.contains("m /= 32 ") && !ran.output.contains("m /= 33 "), "{}", ran.output);
-    assert!(ran.output.contains("too many nested calls"), "{}", ran.output);
+    let outcome = run(&["requires", "--undecided", "--entry", "s0"], &(each(800, link) + "subroutine s800(m)\nend\n"));
+    assert!(outcome.output.contains("m /= 32 ") && !outcome.output.contains("m /= 33 "), "{}", outcome.output);
+    assert!(outcome.output.contains("too many nested calls"), "{}", outcome.output);
 }
 
 #[test]
@@ -77,9 +77,9 @@ fn inputs_lowers_constants_that_use_the_previous_one_twice() {
     for (type_, first, operator) in [("character(len=*)", "'ab'", "//"), ("real", "sin(1.0)", "+")] {
         let constants = each(80, |k| format!("{type_}, parameter :: c{} = c{k}{operator}c{k}", k + 1));
         let checks = "read (*, *) m\nif (c80 == c1) print *, m\nif (m < 1) error stop 'm'";
-        let ran =
+        let outcome =
             run(&["inputs"], &format!("program p\n{type_}, parameter :: c0 = {first}\n{constants}{checks}\nend\n"));
-        assert!(ran.output.contains("m >= 1"), "{}{}", ran.output, ran.notes);
+        assert!(outcome.output.contains("m >= 1"), "{}{}", outcome.output, outcome.notes);
     }
 }
 
@@ -90,8 +90,8 @@ fn requires_compares_a_real_constant_with_a_large_integer() {
                 if (x < 9007199254740993_8 .and. n < 1) error stop 'a'\n\
                 if (9007199254740993_8 < x) error stop 'b'\n\
                 if (16777217 > 16777216.0) error stop 'c'\nend\n";
-    let ran = run(&["requires"], text);
-    assert!(ran.output.contains("n >= 1") && ran.output.matches(" exact ").count() == 1, "{}", ran.output);
+    let outcome = run(&["requires"], text);
+    assert!(outcome.output.contains("n >= 1") && outcome.output.matches(" exact ").count() == 1, "{}", outcome.output);
 }
 
 /// Lints a subroutine that executes `body`, and asserts that the subscript out of bounds after it is reported.
@@ -100,8 +100,8 @@ fn requires_compares_a_real_constant_with_a_large_integer() {
 fn lint_passes(procedures: &str, body: &str) {
     let declarations = "real :: a(m), last(3)\ninteger :: next(m, m)\nlogical :: l";
     let subroutine = format!("subroutine s(a, next, k, m, l)\n{declarations}\n{body}\nlast(4) = 0\nend subroutine");
-    let ran = run(&["lint", "--no-cache"], &format!("module d\ncontains\n{procedures}{subroutine}\nend module\n"));
-    assert!(ran.output.contains("last(4)"), "{}{}", ran.output, ran.notes);
+    let outcome = run(&["lint", "--no-cache"], &format!("module d\ncontains\n{procedures}{subroutine}\nend module\n"));
+    assert!(outcome.output.contains("last(4)"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
@@ -126,8 +126,8 @@ fn requires_passes_named_constants_that_use_the_previous_one_twice() {
     let constants = each(60, |n| format!("logical, parameter :: p{} = p{n} .neqv. (p{n} .and. erf({n}.) > 0)", n + 1));
     let checks = "if (p60 .and. m > 0) error stop\nif (n < 1) error stop";
     let text = format!("subroutine s(m, n)\nlogical, parameter :: p0 = gamma(1.5) > 1\n{constants}{checks}\nend\n");
-    let ran = run(&["requires", "--all"], &text);
-    assert!(ran.output.contains("n >= 1"), "{}{}", ran.output, ran.notes);
+    let outcome = run(&["requires", "--all"], &text);
+    assert!(outcome.output.contains("n >= 1"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
@@ -174,8 +174,8 @@ fn lint_passes_a_deep_nest_of_loops() {
     let open = each(4_000, |n| format!("do i{n} = 1, m\na(i0) = a(i0) + next(i{n}, 1)"));
     let stale = "do j = 1, m\na(j) = 0\nend do\ndo i = 1, m\na(j) = a(i)\nend do";
     let text = format!("subroutine s(a, next, m)\nreal a(m)\ninteger next(m, m)\n{open}");
-    let ran = run(&["lint", "--no-cache"], &format!("{text}{}{stale}\nend\n", "end do\n".repeat(4_000)));
-    assert!(ran.output.contains("L001"), "{}{}", ran.output, ran.notes);
+    let outcome = run(&["lint", "--no-cache"], &format!("{text}{}{stale}\nend\n", "end do\n".repeat(4_000)));
+    assert!(outcome.output.contains("L001"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
@@ -183,8 +183,8 @@ fn lint_passes_a_deep_nest_of_loops() {
 fn lint_passes_many_preprocessor_branches_with_findings() {
     let branches = each(1_500, |n| format!("#ifdef M{n}\na({}) = 1\n#endif", n + 4));
     let text = format!("subroutine s(a, last)\nreal :: a(3), last(3)\n{branches}last(4) = 0\nend\n");
-    let ran = Folder::with(&[("a.F90", &text)]).run(&["lint", "--no-cache"]);
-    assert!(ran.output.contains("last(4)"), "{}{}", ran.output, ran.notes);
+    let outcome = Folder::with(&[("a.F90", &text)]).run(&["lint", "--no-cache"]);
+    assert!(outcome.output.contains("last(4)"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
@@ -193,6 +193,6 @@ fn lint_passes_continued_strings_with_a_huge_line_length() {
     let string = format!("      print *, 'a\n{}     &c'\n", "     &b\n".repeat(20));
     let text = format!("      real last(3)\n{string}      last(4) = 0\n      end\n");
     let commands = r#"[{"directory": ".", "file": "a.f", "command": "gfortran -ffixed-line-length-2000000000"}]"#;
-    let ran = Folder::with(&[("a.f", &text), ("compile_commands.json", commands)]).run(&["lint"]);
-    assert!(ran.output.contains("last(4)"), "{}{}", ran.output, ran.notes);
+    let outcome = Folder::with(&[("a.f", &text), ("compile_commands.json", commands)]).run(&["lint"]);
+    assert!(outcome.output.contains("last(4)"), "{}{}", outcome.output, outcome.notes);
 }

@@ -27,12 +27,16 @@ fn run_table(name: &str, options: &[&str], is_result: fn(&str) -> bool) {
         let lines =
             |signs: [char; 2]| case.lines().skip(1).filter_map(|line| line.strip_prefix(signs)).collect::<Vec<_>>();
         let [old, new] = ['-', '+'].map(|sign| format!("{OPENING}{}\nend subroutine\n", lines([' ', sign]).join("\n")));
-        let ran = guard(&Folder::with(&[("old/a.F90", &old), ("new/a.F90", &new)]), "concise", options);
-        let (found, expected) = (Vec::from_iter(ran.output.lines().filter(|line| is_result(line))), lines(['>'; 2]));
-        let agrees =
-            found.len() == expected.len() && found.iter().zip(expected).all(|(line, part)| line.contains(part.trim()));
-        if !agrees || !ran.notes.contains("compared in 1 changed unit") || ran.notes.contains("not be parsed") {
-            failures += &format!("{case}\n{}{}\n", ran.output, ran.notes);
+        let outcome = guard(&Folder::with(&[("old/a.F90", &old), ("new/a.F90", &new)]), "concise", options);
+        let (actual, expected) =
+            (Vec::from_iter(outcome.output.lines().filter(|line| is_result(line))), lines(['>'; 2]));
+        let is_as_expected = actual.len() == expected.len()
+            && actual.iter().zip(expected).all(|(line, part)| line.contains(part.trim()));
+        if !is_as_expected
+            || !outcome.notes.contains("compared in 1 changed unit")
+            || outcome.notes.contains("not be parsed")
+        {
+            failures += &format!("{case}\n{}{}\n", outcome.output, outcome.notes);
         }
     }
     assert!(failures.is_empty(), "{failures}");
@@ -45,8 +49,8 @@ fn slips_are_shown_and_refactorings_are_not() {
     {
         let case = entry.file_name().into_string().unwrap();
         let file = fs::read_dir(entry.path().join("new")).unwrap().next().unwrap().unwrap().file_name();
-        let ran = guard(&versions(&case, file.to_str().unwrap()), "concise", &[]);
-        assert_eq!(ran.output, fixture(&format!("{case}/expected.txt")).split_once('\n').unwrap().1, "{case}");
+        let outcome = guard(&versions(&case, file.to_str().unwrap()), "concise", &[]);
+        assert_eq!(outcome.output, fixture(&format!("{case}/expected.txt")).split_once('\n').unwrap().1, "{case}");
     }
 }
 
@@ -66,9 +70,10 @@ fn only_safe_repairs_are_applied() {
 fn every_format_shows_the_notes_by_default() {
     let folder = versions("promote_slip", "promote.f90");
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
-        let ran = guard(&folder, format, &[]);
-        let is_shown = ran.output.contains("in place of") && ran.output.contains("is written for a smaller range");
-        assert!(is_shown && ran.status == 0, "{format}: {}{}", ran.output, ran.notes);
+        let outcome = guard(&folder, format, &[]);
+        let is_shown =
+            outcome.output.contains("in place of") && outcome.output.contains("is written for a smaller range");
+        assert!(is_shown && outcome.status == 0, "{format}: {}{}", outcome.output, outcome.notes);
     }
     assert_eq!(guard(&folder, "concise", &["--quiet"]).output, "");
 }
@@ -92,8 +97,8 @@ fn code_is_written_only_with_fix_and_fix_code() {
     let original = folder.text("new/a.f90");
     assert_eq!(guard(&folder, "concise", &["--fix-code"]).status, 2);
     assert_eq!(guard(&folder, "concise", &["--fix"]).status, 1);
-    let shown = guard(&folder, "concise", &["--diff", "--fix-code"]);
-    assert!(shown.status == 1 && shown.output.contains("+        q(j,i) = i"), "{}", shown.output);
+    let diff_run = guard(&folder, "concise", &["--diff", "--fix-code"]);
+    assert!(diff_run.status == 1 && diff_run.output.contains("+        q(j,i) = i"), "{}", diff_run.output);
     assert_eq!(folder.text("new/a.f90"), original);
     let fixed = guard(&folder, "json", &["--fix", "--fix-code"]);
     assert!(fixed.status == 0 && fixed.output.starts_with('{'), "{}", fixed.output);
@@ -106,8 +111,8 @@ fn a_long_procedure_is_compared() {
         let body: String = (0..2000).map(|k| format!("k = k*k; s = s + u({k}); v({k}) = {last}(k)\n")).collect();
         format!("{OPENING}{body}a(:,1) = {last}\nend\n")
     });
-    let ran = guard(&Folder::with(&[("old/a.f90", &old), ("new/a.f90", &new)]), "concise", &[]);
-    assert!(ran.output.contains("2003"), "{}", ran.notes);
+    let outcome = guard(&Folder::with(&[("old/a.f90", &old), ("new/a.f90", &new)]), "concise", &[]);
+    assert!(outcome.output.contains("2003"), "{}", outcome.notes);
 }
 
 #[test]
@@ -119,7 +124,12 @@ fn an_unchanged_file_is_repaired_within_its_columns() {
         git(&folder, ".", arguments, "");
     }
     fs::write(folder.path("m.f90"), "module m\nreal :: q(9)\nend module\n").unwrap();
-    let ran = folder.run(&["guard", "--base", "HEAD", "--fix", "--fix-code"]);
-    assert!(ran.status == 1 && ran.notes.contains("1 is stale, 1 is up to date"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["guard", "--base", "HEAD", "--fix", "--fix-code"]);
+    assert!(
+        outcome.status == 1 && outcome.notes.contains("1 is stale, 1 is up to date"),
+        "{}{}",
+        outcome.output,
+        outcome.notes
+    );
     assert_eq!(folder.text("s.f"), user.replacen("Q(I)", "Q(I+1)", 1));
 }

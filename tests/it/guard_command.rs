@@ -30,8 +30,8 @@ fn repository() -> Folder {
     folder
 }
 
-fn findings(ran: &Ran) -> Vec<String> {
-    let lines = ran.output.lines().filter(|line| !line.contains("G001"));
+fn findings(outcome: &Ran) -> Vec<String> {
+    let lines = outcome.output.lines().filter(|line| !line.contains("G001"));
     let part = |line: &str| line.trim_start_matches("./").trim_start_matches("now/").chars().take(30).collect();
     lines.map(part).collect()
 }
@@ -70,27 +70,32 @@ fn the_work_tree_and_the_index_stay_as_they_are() {
         (metadata.modified().expect("known"), fs::read(folder.path(".git/index")).expect("readable"))
     };
     let before = index();
-    let ran = folder.run(&["guard", "--base", "v1", "."]);
-    assert_eq!(ran.status, 1);
+    let outcome = folder.run(&["guard", "--base", "v1", "."]);
+    assert_eq!(outcome.status, 1);
     assert!(index() == before, "the index was written");
-    assert!(ran.notes.contains("1 file is unchanged"), "{}", ran.notes);
+    assert!(outcome.notes.contains("1 file is unchanged"), "{}", outcome.notes);
 }
 
 #[test]
 fn uses_that_cannot_be_compared_are_reported() {
     let folder = repository();
-    let fails = |arguments: &[&str], words: &str| {
-        let ran = folder.run(arguments);
-        assert!(ran.status == 2 && ran.notes.contains(words), "{arguments:?}: {} {}", ran.status, ran.notes);
+    let assert_fails = |arguments: &[&str], words: &str| {
+        let outcome = folder.run(arguments);
+        assert!(
+            outcome.status == 2 && outcome.notes.contains(words),
+            "{arguments:?}: {} {}",
+            outcome.status,
+            outcome.notes
+        );
     };
-    fails(&["guard", "--base", "v9", "."], "not a revision of the repository");
-    fails(&["guard", "--base", "src/heat.f90", "."], "is not a directory");
+    assert_fails(&["guard", "--base", "v9", "."], "not a revision of the repository");
+    assert_fails(&["guard", "--base", "src/heat.f90", "."], "is not a directory");
     fs::create_dir(folder.path("empty")).expect("writable");
-    fails(&["guard", "--base", "empty", "."], "nothing to compare with");
+    assert_fails(&["guard", "--base", "empty", "."], "nothing to compare with");
     fs::File::create(folder.path("huge.f90")).and_then(|file| file.set_len((256 << 20) + 1)).expect("writable");
-    fails(&["guard", "--base", "v1", "."], "larger than 256 MB");
+    assert_fails(&["guard", "--base", "v1", "."], "larger than 256 MB");
     fs::remove_file(folder.path("huge.f90")).expect("just made");
-    fails(&["guard", "--base", "v1", "-"], "standard input");
+    assert_fails(&["guard", "--base", "v1", "-"], "standard input");
 
     git(&folder, ".", &["commit", "--quiet", "--all", "--message", "Now"], "");
     let origin = format!("file://{}", folder.path(".").display());
@@ -103,12 +108,12 @@ fn uses_that_cannot_be_compared_are_reported() {
 fn files_that_came_and_went_are_compared() {
     let folder = repository();
     fs::rename(folder.path("src/heat.f90"), folder.path("src/warmth.f90")).expect("it is there");
-    let ran = folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
-    assert!(ran.output.contains("src/warmth.f90:4:3: G002"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
+    assert!(outcome.output.contains("src/warmth.f90:4:3: G002"), "{}{}", outcome.output, outcome.notes);
     fs::remove_file(folder.path("src/warmth.f90")).expect("it is there");
-    let ran = folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
-    assert_eq!(ran.status, 0, "{}", ran.output);
-    assert!(ran.output.contains("2 were removed"), "{}", ran.output);
+    let outcome = folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
+    assert_eq!(outcome.status, 0, "{}", outcome.output);
+    assert!(outcome.output.contains("2 were removed"), "{}", outcome.output);
 }
 
 #[test]
@@ -121,18 +126,18 @@ fn a_changed_include_file_affects_its_includers() {
         ("b/fields.inc", "  real t(5,4)\n"),
     ];
     let folder = Folder::with(&files);
-    let ran = folder.run(&["guard", "--base", "a", "b", "--format", "concise"]);
-    assert!(ran.output.contains("b/one.f90:3:3: G002"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["guard", "--base", "a", "b", "--format", "concise"]);
+    assert!(outcome.output.contains("b/one.f90:3:3: G002"), "{}{}", outcome.output, outcome.notes);
 }
 
 #[test]
 fn the_formats_for_programs_hold_the_findings() {
     let folder = repository();
     for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
-        let ran = folder.run(&["guard", "--base", "v1", "--format", format, "."]);
-        assert!(ran.status == 1 && ran.output.contains("G002"), "{format}: {}", ran.output);
+        let outcome = folder.run(&["guard", "--base", "v1", "--format", format, "."]);
+        assert!(outcome.status == 1 && outcome.output.contains("G002"), "{format}: {}", outcome.output);
         if ["json", "sarif", "gitlab"].contains(&format) {
-            serde_json::from_str::<serde_json::Value>(&ran.output).expect(format);
+            serde_json::from_str::<serde_json::Value>(&outcome.output).expect(format);
         }
     }
 }
@@ -152,8 +157,8 @@ fn the_document_names_arrays_and_classes_of_uses_as_its_schema_says() {
     let array = &findings.iter().find(|finding| finding["code"] == "G001").expect("the layout changed")["array"];
     assert_eq!(array["name"], "fields::temp");
     assert_eq!((&array["before"]["bounds"], &array["now"]["bounds"]), (&"(20,10)".into(), &"(10,20)".into()));
-    let used = &findings.iter().find(|finding| finding["code"] == "G002").expect("a use is old")["use"];
-    assert_eq!(used, &serde_json::json!({"array": "fields::temp", "unit": "heat", "class": "still-old"}));
+    let array_use = &findings.iter().find(|finding| finding["code"] == "G002").expect("a use is old")["use"];
+    assert_eq!(array_use, &serde_json::json!({"array": "fields::temp", "unit": "heat", "class": "still-old"}));
 }
 
 /// A repository can configure commands that git runs when it compares contents. None of them may run.
@@ -170,36 +175,36 @@ fn nothing_of_the_repository_is_executed() {
     }
     fs::write(folder.path(".gitattributes"), "* filter=evil diff=evil\n").expect("writable");
     // A file with the same timestamp as the index may have changed, so git would have to read it.
-    let written = fs::metadata(folder.path(".git/index")).and_then(|index| index.modified()).expect("it is there");
+    let index_time = fs::metadata(folder.path(".git/index")).and_then(|index| index.modified()).expect("it is there");
     let file = fs::File::options().write(true).open(folder.path("other/alone.f90")).expect("writable");
-    file.set_modified(written).expect("it is ours");
-    let ran = folder.run(&["guard", "--base", "v1", "."]);
-    assert_eq!(ran.status, 1, "{}", ran.notes);
+    file.set_modified(index_time).expect("it is ours");
+    let outcome = folder.run(&["guard", "--base", "v1", "."]);
+    assert_eq!(outcome.status, 1, "{}", outcome.notes);
     assert!(!canary.exists(), "a filter was run");
 }
 
 #[test]
 fn allow_comments_apply_to_guard_and_each_command_judges_its_own_rules() {
     let folder = repository();
-    let with = |first: &str, second: &str| {
+    let write_comments = |first: &str, second: &str| {
         let text = USE.replace("temp(1,2)", "temp(2,1)");
         let text = text.replace("  temp(2,1)", &format!("{first}  temp(2,1)"));
         fs::write(folder.path("src/heat.f90"), text.replace("  temp(2,3)", &format!("{second}  temp(2,3)")))
             .expect("writable");
     };
-    let codes = |ran: &Ran| -> Vec<String> {
-        findings(ran).iter().filter_map(|line| Some(line.split(": ").nth(1)?[..4].to_owned())).collect()
+    let codes = |outcome: &Ran| -> Vec<String> {
+        findings(outcome).iter().filter_map(|line| Some(line.split(": ").nth(1)?[..4].to_owned())).collect()
     };
     let guard = || folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
     let check = || folder.run(&["check", "--format", "concise", "."]);
     for word in ["G002", "stale-array-use", "use-still-old"] {
-        with("", &format!("  ! camfort: allow({word})\n"));
+        write_comments("", &format!("  ! camfort: allow({word})\n"));
         let (guarded, checked) = (guard(), check());
         assert_eq!((guarded.status, codes(&guarded)), (0, vec![]), "{}", guarded.output);
         assert_eq!((checked.status, checked.output.as_str()), (0, ""));
     }
     // Each command ignores the other command's rules in an `allow` comment.
-    with("  ! camfort: allow(G003, S010)\n", "");
+    write_comments("  ! camfort: allow(G003, S010)\n", "");
     let (guarded, checked) = (guard(), check());
     assert_eq!(codes(&guarded), ["G002", "F007"], "{}", guarded.output);
     assert!(

@@ -9,12 +9,13 @@ struct Refactoring(Folder);
 
 impl Refactoring {
     fn of(files: &[(&str, &str, &str)]) -> Self {
-        let named = files.iter().flat_map(|(name, before, now)| {
-            [(format!("before/{name}"), (*before).to_owned()), (format!("now/{name}"), (*now).to_owned())]
+        let versions = files.iter().flat_map(|(name, before, after)| {
+            [(format!("before/{name}"), (*before).to_owned()), (format!("now/{name}"), (*after).to_owned())]
         });
-        let named: Vec<(String, String)> = named.collect();
-        let named: Vec<(&str, &str)> = named.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
-        Refactoring(Folder::with(&named))
+        let owned_files: Vec<(String, String)> = versions.collect();
+        let borrowed_files: Vec<(&str, &str)> =
+            owned_files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+        Refactoring(Folder::with(&borrowed_files))
     }
 
     fn guard(&self, options: &[&str]) -> Ran {
@@ -28,16 +29,16 @@ impl Refactoring {
     fn fixed(&self, files: &[&str]) -> String {
         let path = |file: &&str| format!("now/{file}");
         let before: Vec<String> = files.iter().map(|file| self.0.text(&path(file))).collect();
-        let shown = self.guard(&["--diff"]);
+        let diff_run = self.guard(&["--diff"]);
         assert_eq!(before, files.iter().map(|file| self.0.text(&path(file))).collect::<Vec<_>>());
         let fixed = self.guard(&["--fix"]);
         assert_eq!(fixed.status, 0, "{}{}", fixed.output, fixed.notes);
         let changed = lines_changed(&fixed.output);
-        assert_eq!(changed, lines_changed(&shown.output));
+        assert_eq!(changed, lines_changed(&diff_run.output));
         let after: Vec<String> = files.iter().map(|file| self.0.text(&path(file))).collect();
-        let again = self.guard(&["--fix"]);
-        assert_eq!(again.status, 0);
-        assert!(again.notes.contains("no specification to rewrite"), "{}", again.notes);
+        let second_run = self.guard(&["--fix"]);
+        assert_eq!(second_run.status, 0);
+        assert!(second_run.notes.contains("no specification to rewrite"), "{}", second_run.notes);
         assert_eq!(after, files.iter().map(|file| self.0.text(&path(file))).collect::<Vec<_>>());
         let guarded = self.guard(&[]);
         assert!(guarded.status == 0 && !guarded.output.contains("G007"), "{}", guarded.output);
@@ -72,8 +73,8 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
     let before = program("t(nx,ny)", "", ROW, "b(i,j) = t(i,j) - t(i-1,j)");
     let old = "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t\n";
     let to = |declared: &str, statement: &str| {
-        let now = program(declared, "", ROW, statement);
-        Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"])
+        let after = program(declared, "", ROW, statement);
+        Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"])
     };
     assert_eq!(
         to("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)"),
@@ -94,11 +95,11 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
         format!("{old}+!= stencil readOnce, backward(depth=2, dim=1, nonpointed)*pointed(dim=2) :: t\n")
     );
     // If the code has another fault, the specification is not changed to match it.
-    let now = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i+1)");
-    let wrong = Refactoring::of(&[("a.f90", &before, &now)]);
-    assert_eq!(wrong.told(&[]), [""; 0]);
-    assert_eq!(wrong.guard(&["--fix"]).status, 1);
-    assert_eq!(wrong.0.text("now/a.f90"), now);
+    let after = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i+1)");
+    let faulty_refactoring = Refactoring::of(&[("a.f90", &before, &after)]);
+    assert_eq!(faulty_refactoring.told(&[]), [""; 0]);
+    assert_eq!(faulty_refactoring.guard(&["--fix"]).status, 1);
+    assert_eq!(faulty_refactoring.0.text("now/a.f90"), after);
 }
 
 #[test]
@@ -108,12 +109,12 @@ fn reads_that_flow_to_a_statement_must_be_updated_too() {
         program(declared, "", &format!("      west = {first}\n{comments}"), &format!("b(i,j) = {second} - west"))
     };
     let before = text("t(nx,ny), west", "t(i-1,j)", "t(i,j)");
-    let half = Refactoring::of(&[("a.f90", &before, &text("t(ny,nx), west", "t(i-1,j)", "t(j,i)"))]);
-    assert_eq!(half.told(&[]), [""; 0]);
-    assert_eq!(half.guard(&["--diff"]).output, "");
-    let whole = Refactoring::of(&[("a.f90", &before, &text("t(ny,nx), west", "t(j,i-1)", "t(j,i)"))]);
+    let partial_refactoring = Refactoring::of(&[("a.f90", &before, &text("t(ny,nx), west", "t(i-1,j)", "t(j,i)"))]);
+    assert_eq!(partial_refactoring.told(&[]), [""; 0]);
+    assert_eq!(partial_refactoring.guard(&["--diff"]).output, "");
+    let complete_refactoring = Refactoring::of(&[("a.f90", &before, &text("t(ny,nx), west", "t(j,i-1)", "t(j,i)"))]);
     assert!(
-        whole
+        complete_refactoring
             .fixed(&["a.f90"])
             .ends_with("+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n")
     );
@@ -123,9 +124,9 @@ fn reads_that_flow_to_a_statement_must_be_updated_too() {
 fn only_the_arrays_that_changed_are_rewritten() {
     let comments = "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n";
     let before = program("t(nx,ny), u(nx,ny)", "", comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j) - u(i-1,j)");
-    let now = program("t(ny,nx), u(nx,ny)", "", comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j) - u(i-1,j)");
+    let after = program("t(ny,nx), u(nx,ny)", "", comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j) - u(i-1,j)");
     assert_eq!(
-        Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"]),
+        Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n\
          +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n\
          +!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
@@ -136,8 +137,8 @@ fn only_the_arrays_that_changed_are_rewritten() {
 fn faults_of_an_unchanged_array_are_left_to_check() {
     let comments = "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n";
     let before = program("t(nx,ny), u(nx,ny)", "", comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j)");
-    let now = program("t(ny,nx), u(nx,ny)", "", comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j)");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
+    let after = program("t(ny,nx), u(nx,ny)", "", comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j)");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after)]);
     assert_eq!(
         lines_changed(&refactoring.guard(&["--diff"]).output),
         "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n\
@@ -151,9 +152,9 @@ fn two_bounds_are_rewritten_together() {
     let comments = "      != stencil readOnce, atLeast, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t\n      \
                     != stencil readOnce, atMost, backward(depth=3, dim=1, nonpointed)*pointed(dim=2) :: t\n";
     let before = program("t(nx,ny)", "", comments, "b(i,j) = t(i-1,j) - t(i-3,j)");
-    let now = program("t(ny,nx)", "", comments, "b(i,j) = t(j,i-1) - t(j,i-3)");
+    let after = program("t(ny,nx)", "", comments, "b(i,j) = t(j,i-1) - t(j,i-3)");
     assert_eq!(
-        Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"]),
+        Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, atLeast, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t\n\
          -!= stencil readOnce, atMost, backward(depth=3, dim=1, nonpointed)*pointed(dim=2) :: t\n\
          +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2, nonpointed) + \
@@ -185,8 +186,8 @@ const NAMED: &str = "      != stencil readOnce, r :: t\n";
 fn a_region_variable_is_renumbered_if_all_that_name_it_follow() {
     let before = program("t(nx,ny)", REGION, NAMED, "b(i,j) = t(i,j) - t(i-1,j)");
     let to = |declared: &str, statement: &str| {
-        let now = program(declared, REGION, NAMED, statement);
-        Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"])
+        let after = program(declared, REGION, NAMED, statement);
+        Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"])
     };
     let old = "-!= region :: r = backward(depth=1, dim=1)*pointed(dim=2)\n";
     assert_eq!(
@@ -212,14 +213,14 @@ fn regions_in_terms_of_each_other_are_renumbered_together() {
     let comments = "      != stencil readOnce, r :: t\n      != stencil readOnce, back*pointed(dim=2) :: u\n";
     let before =
         program("t(nx,ny), u(nx,ny)", regions, comments, "b(i,j) = t(i,j) - t(i-1,j) + t(i,j-1) + u(i,j) + u(i-1,j)");
-    let now = program(
+    let after = program(
         "t(nx,ny,ny), u(nx,ny,ny)",
         regions,
         comments,
         "b(i,j) = t(i,j,j) - t(i-1,j,j) + t(i,j-1,j) + u(i,j,j) + u(i-1,j,j)",
     );
     assert_eq!(
-        Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"]),
+        Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= region :: back = backward(depth=1, dim=1)\n\
          -!= region :: here = pointed(dim=2)\n\
          -!= region :: r = back*here + pointed(dim=1)*backward(depth=1, dim=2)\n\
@@ -247,16 +248,17 @@ fn regions_in_terms_of_each_other_are_renumbered_together() {
 fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
     let comments = "      != stencil readOnce, r :: t, u\n";
     let before = program("t(nx,ny), u(nx,ny)", REGION, comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j) - u(i-1,j)");
-    let now = program("t(ny,nx), u(nx,ny)", REGION, comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j) - u(i-1,j)");
+    let after = program("t(ny,nx), u(nx,ny)", REGION, comments, "b(i,j) = t(j,i) - t(j,i-1) + u(i,j) - u(i-1,j)");
     assert_eq!(
-        Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"]),
+        Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, r :: t, u\n\
          +!= stencil readOnce, r :: u\n\
          +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n"
     );
     // Both arrays changed, in different ways.
-    let now = program("t(ny,nx), u(nz,nx,ny)", REGION, comments, "b(i,j) = t(j,i) - t(j,i-1) + u(1,i,j) - u(1,i-1,j)");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
+    let after =
+        program("t(ny,nx), u(nz,nx,ny)", REGION, comments, "b(i,j) = t(j,i) - t(j,i-1) + u(1,i,j) - u(1,i-1,j)");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after)]);
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t, u\n\
@@ -269,13 +271,13 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
 fn indices_that_moved_leave_a_region_variable_as_it_is() {
     let before = program("t(nx,ny)", REGION, NAMED, "b(i,j) = t(i,j) - t(i-1,j)");
     // If the loop moves too, no specification is out of date.
-    let now =
+    let after =
         before.replace("t(nx,ny), b(nx,ny)", "t(0:nx-1,ny), b(0:nx-1,ny)").replace("i = 2, nx - 1", "i = 1, nx - 2");
-    assert_ne!(now, before);
-    assert_eq!(Refactoring::of(&[("a.f90", &before, &now)]).told(&[]), [""; 0]);
+    assert_ne!(after, before);
+    assert_eq!(Refactoring::of(&[("a.f90", &before, &after)]).told(&[]), [""; 0]);
     // Otherwise the offsets change, and renumbering dimensions cannot update the declaration.
-    let now = program("t(0:nx-1,ny)", REGION, NAMED, "b(i,j) = t(i-1,j) - t(i-2,j)");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
+    let after = program("t(0:nx-1,ny)", REGION, NAMED, "b(i,j) = t(i-1,j) - t(i-2,j)");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after)]);
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t\n\
@@ -286,12 +288,15 @@ fn indices_that_moved_leave_a_region_variable_as_it_is() {
 #[test]
 fn a_region_variable_that_becomes_empty_is_reported() {
     let region = "  != region :: r = backward(depth=1, dim=2, nonpointed)\n";
-    let named = "      != stencil readOnce, r*pointed(dim=1) :: t\n";
-    let before = program("t(nx,ny)", region, named, "b(i,j) = t(i,j-1)");
-    let now = program("t(nx)", region, named, "b(i,j) = t(i)");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
-    let told = refactoring.told(&[]);
-    assert!(told.iter().any(|line| line.contains("'r' describes only the dimension that was removed")), "{told:?}");
+    let comment = "      != stencil readOnce, r*pointed(dim=1) :: t\n";
+    let before = program("t(nx,ny)", region, comment, "b(i,j) = t(i,j-1)");
+    let after = program("t(nx)", region, comment, "b(i,j) = t(i)");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after)]);
+    let messages = refactoring.told(&[]);
+    assert!(
+        messages.iter().any(|line| line.contains("'r' describes only the dimension that was removed")),
+        "{messages:?}"
+    );
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r*pointed(dim=1) :: t\n+!= stencil readOnce, pointed(dim=1) :: t\n"
@@ -303,11 +308,11 @@ fn a_region_variable_that_becomes_empty_is_reported() {
 fn a_specification_that_becomes_empty_is_reported_and_not_edited() {
     let comments = "      != stencil readOnce, pointed(dim=2) :: t\n";
     let before = program("t(nx,ny)", "", comments, "b(i,j) = t(1,j)");
-    let now = program("t(nx)", "", comments, "b(i,j) = t(1)");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now)]);
+    let after = program("t(nx)", "", comments, "b(i,j) = t(1)");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after)]);
     assert_eq!(refactoring.told(&["--fix"]).len(), 1);
     assert!(refactoring.guard(&["--format", "full"]).output.contains("no specification can describe the new reads"));
-    assert_eq!(refactoring.0.text("now/a.f90"), now);
+    assert_eq!(refactoring.0.text("now/a.f90"), after);
 }
 
 const MODULE: &str =
@@ -321,9 +326,9 @@ fn using(declared: &str, statement: &str) -> String {
 #[test]
 fn a_region_variable_of_a_module_is_renumbered_for_all_files() {
     let before = using("t(nx,ny)", "b(i,j) = t(i,j) - t(i-1,j)");
-    let now = using("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
-    let other = |text: &str| text.replace("step", "other");
-    let files = [("m.f90", MODULE, MODULE), ("a.f90", &before, &now), ("b.f90", &other(&before), &other(&now))];
+    let after = using("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
+    let rename = |text: &str| text.replace("step", "other");
+    let files = [("m.f90", MODULE, MODULE), ("a.f90", &before, &after), ("b.f90", &rename(&before), &rename(&after))];
     assert_eq!(
         Refactoring::of(&files).fixed(&["a.f90", "b.f90", "m.f90"]),
         "-!= region :: r = backward(depth=1, dim=1)*pointed(dim=2)\n\
@@ -360,14 +365,14 @@ fn components_are_followed() {
 #[test]
 fn a_half_done_refactoring_leaves_the_region_variable() {
     let before = using("t(nx,ny)", "b(i,j) = t(i,j) - t(i-1,j)");
-    let now = using("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
-    let other = |text: &str| text.replace("step", "other");
-    let half = other(&before).replace("t(nx,ny), b", "t(ny,nx), b");
-    let files = [("m.f90", MODULE, MODULE), ("a.f90", &before, &now), ("b.f90", &other(&before), &half)];
+    let after = using("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
+    let rename = |text: &str| text.replace("step", "other");
+    let partly_updated = rename(&before).replace("t(nx,ny), b", "t(ny,nx), b");
+    let files = [("m.f90", MODULE, MODULE), ("a.f90", &before, &after), ("b.f90", &rename(&before), &partly_updated)];
     let refactoring = Refactoring::of(&files);
     assert_eq!(refactoring.guard(&["--fix"]).status, 1);
     assert_eq!(refactoring.0.text("now/m.f90"), MODULE);
-    assert_eq!(refactoring.0.text("now/b.f90"), half);
+    assert_eq!(refactoring.0.text("now/b.f90"), partly_updated);
 }
 
 #[test]
@@ -380,52 +385,55 @@ fn included_and_expanded_comments_are_reported_and_not_edited() {
             "subroutine step(t, b, nx, ny)\n  integer :: nx, ny, i, j\n  real :: {declared}, b(nx,ny)\n  include 'body.inc'\nend subroutine\n"
         )
     };
-    let now = body("b(i,j) = t(j,i) - t(j,i-1)");
+    let after = body("b(i,j) = t(j,i) - t(j,i-1)");
     let refactoring = Refactoring::of(&[
         ("a.f90", &host("t(nx,ny)"), &host("t(ny,nx)")),
-        ("body.inc", &body("b(i,j) = t(i,j) - t(i-1,j)"), &now),
+        ("body.inc", &body("b(i,j) = t(i,j) - t(i-1,j)"), &after),
     ]);
-    let told = refactoring.told(&["--fix"]);
-    assert!(matches!(told.as_slice(), [line] if line.contains("body.inc")), "{told:?}");
+    let messages = refactoring.told(&["--fix"]);
+    assert!(matches!(messages.as_slice(), [line] if line.contains("body.inc")), "{messages:?}");
     assert!(refactoring.guard(&[]).output.contains("pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t"));
-    assert_eq!(refactoring.0.text("now/body.inc"), now);
+    assert_eq!(refactoring.0.text("now/body.inc"), after);
     assert_eq!(refactoring.0.text("now/a.f90"), host("t(ny,nx)"));
 
     let text =
         |declared: &str, statement: &str| format!("#define STEP {statement}\n{}", program(declared, "", ROW, "STEP"));
-    let now = text("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
-    let refactoring = Refactoring::of(&[("a.F90", &text("t(nx,ny)", "b(i,j) = t(i,j) - t(i-1,j)"), &now)]);
+    let after = text("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
+    let refactoring = Refactoring::of(&[("a.F90", &text("t(nx,ny)", "b(i,j) = t(i,j) - t(i-1,j)"), &after)]);
     refactoring.guard(&["--fix"]);
-    assert_eq!(refactoring.0.text("now/a.F90"), now);
+    assert_eq!(refactoring.0.text("now/a.F90"), after);
 }
 
 #[test]
 fn a_declaration_in_an_included_file_is_reported_with_its_new_text() {
     let text = |declared: &str, statement: &str| program(declared, "  include 'r.inc'\n", NAMED, statement);
     let before = text("t(nx,ny)", "b(i,j) = t(i,j) - t(i-1,j)");
-    let now = text("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now), ("r.inc", REGION, REGION)]);
-    let told = refactoring.told(&["--fix"]);
-    assert!(matches!(told.as_slice(), [line] if line.contains("r.inc")), "{told:?}");
-    assert!(told[0].contains("region :: r = pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2)"), "{told:?}");
-    assert_eq!((refactoring.0.text("now/a.f90"), refactoring.0.text("now/r.inc")), (now, REGION.to_owned()));
+    let after = text("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after), ("r.inc", REGION, REGION)]);
+    let messages = refactoring.told(&["--fix"]);
+    assert!(matches!(messages.as_slice(), [line] if line.contains("r.inc")), "{messages:?}");
+    assert!(
+        messages[0].contains("region :: r = pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2)"),
+        "{messages:?}"
+    );
+    assert_eq!((refactoring.0.text("now/a.f90"), refactoring.0.text("now/r.inc")), (after, REGION.to_owned()));
 }
 
 #[cfg(unix)]
 #[test]
 fn a_file_that_cannot_be_written_holds_up_no_other() {
     let before = program("t(nx,ny)", "", ROW, "b(i,j) = t(i,j) - t(i-1,j)");
-    let now = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i-1)");
-    let other = |text: &str| text.replace("step", "other");
-    let refactoring = Refactoring::of(&[("a.f90", &before, &now), ("b.f90", &other(&before), &other(&now))]);
+    let after = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i-1)");
+    let rename = |text: &str| text.replace("step", "other");
+    let refactoring = Refactoring::of(&[("a.f90", &before, &after), ("b.f90", &rename(&before), &rename(&after))]);
     let path = refactoring.0.path("now/a.f90");
     let mut permissions = fs::metadata(&path).unwrap().permissions();
     permissions.set_readonly(true);
     fs::set_permissions(&path, permissions).unwrap();
-    let ran = refactoring.guard(&["--fix"]);
-    assert_eq!(ran.status, 2);
-    assert!(ran.notes.contains("a.f90' is read-only"), "{}", ran.notes);
-    assert_eq!(refactoring.0.text("now/a.f90"), now);
+    let outcome = refactoring.guard(&["--fix"]);
+    assert_eq!(outcome.status, 2);
+    assert!(outcome.notes.contains("a.f90' is read-only"), "{}", outcome.notes);
+    assert_eq!(refactoring.0.text("now/a.f90"), after);
     assert!(refactoring.0.text("now/b.f90").contains("pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t"));
 }
 
@@ -433,8 +441,8 @@ fn a_file_that_cannot_be_written_holds_up_no_other() {
 fn two_arrays_of_one_statement_are_rewritten_at_once() {
     let comments = format!("{ROW}{}", ROW.replace(":: t", ":: u"));
     let before = program("t(nx,ny), u(nx,ny)", "", &comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j) - u(i-1,j)");
-    let now = program("t(ny,nx), u(ny,nx)", "", &comments, "b(i,j) = t(j,i) - t(j,i-1) + u(j,i) - u(j,i-1)");
-    let fixed = Refactoring::of(&[("a.f90", &before, &now)]).fixed(&["a.f90"]);
+    let after = program("t(ny,nx), u(ny,nx)", "", &comments, "b(i,j) = t(j,i) - t(j,i-1) + u(j,i) - u(j,i-1)");
+    let fixed = Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]);
     assert!(
         fixed.ends_with("+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t, u\n")
     );

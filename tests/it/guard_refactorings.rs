@@ -100,8 +100,8 @@ fn main_text(path: &Path) -> String {
     String::from_utf8(unparse(&tree)).expect("the programs are ASCII")
 }
 
-fn span(of: Span) -> (usize, usize) {
-    (of.start as usize, of.end as usize)
+fn span(source_span: Span) -> (usize, usize) {
+    (source_span.start as usize, source_span.end as usize)
 }
 
 impl Program {
@@ -143,9 +143,9 @@ impl Program {
                 });
                 entities.extend(declaration.entities.iter().map(|entity| (entity, shape)));
             }
-            StatementKind::AttributeStatement { entities: listed, attribute, .. } => {
+            StatementKind::AttributeStatement { entities: listed_entities, attribute, .. } => {
                 let shape = if let Attribute::Dimension(shape) = attribute { Some(shape) } else { None };
-                entities.extend(listed.iter().map(|entity| (entity, shape)));
+                entities.extend(listed_entities.iter().map(|entity| (entity, shape)));
             }
             StatementKind::Common(groups) => {
                 for entity in groups.iter().flat_map(|group| &group.entities) {
@@ -170,7 +170,7 @@ impl Program {
                 continue;
             }
             let bound = |expression: &Expression| self.source(span(expression.span));
-            let dimension = |one: &DimensionSpec| match one {
+            let dimension = |dimension_spec: &DimensionSpec| match dimension_spec {
                 DimensionSpec::Explicit(None, upper) => (bound(upper), vec!["1".to_owned(), bound(upper)]),
                 DimensionSpec::Explicit(Some(lower), upper) => {
                     (format!("{}:{}", bound(lower), bound(upper)), vec![bound(lower), bound(upper)])
@@ -189,14 +189,15 @@ impl Program {
             };
             let dimensions = spec.dimensions.iter().map(dimension).collect();
             let after = entity.name.span.end as usize;
-            let place = entity.shape.as_ref().map_or((after, after), |shape| span(shape.span));
-            let is_colon = spec.dimensions.iter().any(|one| matches!(one, DimensionSpec::Colon(_)));
-            let is_star = spec.dimensions.iter().any(|one| matches!(one, DimensionSpec::Star(_)));
+            let shape_span = entity.shape.as_ref().map_or((after, after), |shape| span(shape.span));
+            let is_colon =
+                spec.dimensions.iter().any(|dimension_spec| matches!(dimension_spec, DimensionSpec::Colon(_)));
+            let is_star = spec.dimensions.iter().any(|dimension_spec| matches!(dimension_spec, DimensionSpec::Star(_)));
             let is_dummy = resolved.symbol(symbol).is_dummy;
             let is_allocatable = resolved.symbol(symbol).is_allocatable;
             let shape = Shape {
                 dimensions,
-                place,
+                place: shape_span,
                 is_deferred: is_colon && (!is_dummy || is_allocatable),
                 is_assumed: is_star || is_colon,
             };
@@ -206,13 +207,13 @@ impl Program {
 
     fn used(&mut self, tree: &Tree, resolved: &Resolved, id: StatementId) {
         let statement = &tree.statements[id];
-        let mut wholes: Vec<String> = Vec::new();
-        let mut found: Vec<(&Reference, bool)> = Vec::new();
+        let mut whole_arrays: Vec<String> = Vec::new();
+        let mut references: Vec<(&Reference, bool)> = Vec::new();
         let allocates = matches!(statement.kind, StatementKind::Allocate { .. });
         walk_references(&tree.names, &statement.kind, &mut |reference, access| {
-            found.push((reference, access.is_of_variable()));
+            references.push((reference, access.is_of_variable()));
         });
-        for (reference, is_target) in found {
+        for (reference, is_target) in references {
             let classes = resolved.classify(tree, id, reference);
             let [part] = reference.parts.as_slice() else {
                 let symbol = resolved.symbol_at(id, reference.parts[0].name.name);
@@ -233,12 +234,12 @@ impl Program {
                         self.excluded.insert(array.clone());
                     }
                     match part.lists.first() {
-                        None => wholes.push(array),
+                        None => whole_arrays.push(array),
                         Some(list) => {
                             let reference = self.reference(array.clone(), part, list, allocates && is_target);
                             let sections = reference.items.iter().filter(|item| item.is_section).count();
                             if sections > 1 && !reference.is_allocation {
-                                wholes.push(array);
+                                whole_arrays.push(array);
                             }
                             self.references.push(reference);
                         }
@@ -253,7 +254,7 @@ impl Program {
             self.arguments(tree, resolved, id, procedure.parts.last().expect("a name"));
         } else {
             // Arrays that are combined element by element must change together.
-            for pair in wholes.windows(2) {
+            for pair in whole_arrays.windows(2) {
                 self.together.push((pair[0].clone(), pair[1].clone()));
             }
         }
@@ -281,10 +282,11 @@ impl Program {
             .iter()
             .map(|reference| (reference.start, reference.items.last().map_or(reference.start, |item| item.span.1)))
             .collect();
-        for (at, &(start, end)) in spans.iter().enumerate() {
-            let touches =
-                |other: &(usize, usize)| (start < other.0 && other.0 < end) || (other.0 < start && start < other.1);
-            self.references[at].is_nested = spans.iter().any(touches);
+        for (index, &(start, end)) in spans.iter().enumerate() {
+            let touches = |other_span: &(usize, usize)| {
+                (start < other_span.0 && other_span.0 < end) || (other_span.0 < start && start < other_span.1)
+            };
+            self.references[index].is_nested = spans.iter().any(touches);
         }
     }
 
@@ -308,10 +310,11 @@ impl Program {
                 return;
             }
         };
-        let named = list.items.iter().find(|item| item.keyword.is_some_and(|name| tree.names.text(name.name) == "dim"));
-        let argument = named.or_else(|| position.and_then(|at| list.items.get(at)));
+        let keyword_argument =
+            list.items.iter().find(|item| item.keyword.is_some_and(|name| tree.names.text(name.name) == "dim"));
+        let argument = keyword_argument.or_else(|| position.and_then(|index| list.items.get(index)));
         match argument.map(number) {
-            Some(Some((place, number))) => self.dimension_arguments.push((array, place, number)),
+            Some(Some((argument_span, number))) => self.dimension_arguments.push((array, argument_span, number)),
             Some(None) => drop(self.excluded.insert(array)),
             // The result has the same rank as the array.
             None if function == "cshift" => drop(self.excluded.insert(array)),
@@ -326,7 +329,7 @@ impl Program {
             let is_body = tree.units[unit].kind == UnitKind::InterfaceBody;
             !is_body && tree.unit_path(unit).rsplit("::").next() == Some(name)
         });
-        for (at, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
+        for (position, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
             let Some(array) = any_array(tree, resolved, id, item) else { continue };
             let dummy = unit.and_then(|unit| {
                 let opening = tree.units[unit].opening?;
@@ -335,7 +338,7 @@ impl Program {
                 else {
                     return None;
                 };
-                match (item.keyword, subprogram.dummies.get(at)) {
+                match (item.keyword, subprogram.dummies.get(position)) {
                     (Some(keyword), _) => Some(format!("{}::{}", tree.unit_path(unit), tree.names.text(keyword.name))),
                     (None, Some(DummyArgument::Name(dummy))) => {
                         Some(format!("{}::{}", tree.unit_path(unit), tree.names.text(dummy.name)))
@@ -355,16 +358,16 @@ impl Program {
     fn class_of(&self, array: &str) -> Option<BTreeSet<String>> {
         let mut class = BTreeSet::from([array.to_owned()]);
         loop {
-            let more: Vec<String> = self
+            let linked_arrays: Vec<String> = self
                 .together
                 .iter()
-                .filter(|(one, other)| class.contains(one) != class.contains(other))
-                .flat_map(|(one, other)| [one.clone(), other.clone()])
+                .filter(|(left, right)| class.contains(left) != class.contains(right))
+                .flat_map(|(left, right)| [left.clone(), right.clone()])
                 .collect();
-            if more.is_empty() {
+            if linked_arrays.is_empty() {
                 break;
             }
-            class.extend(more);
+            class.extend(linked_arrays);
         }
         let rank = |array: &String| {
             self.declarations.iter().find(|(name, _)| name == array).map(|(_, shape)| shape.dimensions.len())
@@ -394,42 +397,44 @@ impl Program {
                 uses.push((reference.start, edits));
             }
         }
-        for (array, place, number) in self.dimension_arguments.iter().filter(|(array, ..)| class.contains(array)) {
-            let now = match refactoring {
-                Refactoring::Add(at) if *number > at => number + 1,
-                Refactoring::Exchange(one, other) if number - 1 == one => other + 1,
-                Refactoring::Exchange(one, other) if number - 1 == other => one + 1,
+        for (array, argument_span, number) in
+            self.dimension_arguments.iter().filter(|(array, ..)| class.contains(array))
+        {
+            let new_number = match refactoring {
+                Refactoring::Add(dimension) if *number > dimension => number + 1,
+                Refactoring::Exchange(first, second) if number - 1 == first => second + 1,
+                Refactoring::Exchange(first, second) if number - 1 == second => first + 1,
                 _ => continue,
             };
             let _ = array;
-            declarations.push(Edit { start: place.0, end: place.1, text: now.to_string() });
+            declarations.push(Edit { start: argument_span.0, end: argument_span.1, text: new_number.to_string() });
         }
         Some((declarations, uses))
     }
 
     fn changed_reference(&self, reference: &Subscripted, refactoring: Refactoring) -> Option<Vec<Edit>> {
         let items = &reference.items;
-        let insert = |at: usize, text: &str| Edit { start: at, end: at, text: text.to_owned() };
+        let insert = |offset: usize, text: &str| Edit { start: offset, end: offset, text: text.to_owned() };
         Some(match refactoring {
-            Refactoring::Add(at) => {
+            Refactoring::Add(dimension) => {
                 let text = if reference.is_allocation { "9" } else { "7" };
-                match items.get(at) {
+                match items.get(dimension) {
                     Some(item) => vec![insert(item.span.0, &format!("{text}, "))],
                     None => vec![insert(items.last()?.span.1, &format!(", {text}"))],
                 }
             }
-            Refactoring::Exchange(one, other) => {
-                let (one, other) = (items.get(one)?.span, items.get(other)?.span);
-                if self.source(one) == self.source(other) {
+            Refactoring::Exchange(first, second) => {
+                let (first_span, second_span) = (items.get(first)?.span, items.get(second)?.span);
+                if self.source(first_span) == self.source(second_span) {
                     return Some(Vec::new());
                 }
                 vec![
-                    Edit { start: one.0, end: one.1, text: self.source(other) },
-                    Edit { start: other.0, end: other.1, text: self.source(one) },
+                    Edit { start: first_span.0, end: first_span.1, text: self.source(second_span) },
+                    Edit { start: second_span.0, end: second_span.1, text: self.source(first_span) },
                 ]
             }
-            Refactoring::Shift(at) => {
-                let item = items.get(at)?;
+            Refactoring::Shift(dimension) => {
+                let item = items.get(dimension)?;
                 let mut edits: Vec<Edit> = item.bounds.iter().map(|bound| insert(bound.1, "-1")).collect();
                 if reference.is_allocation && item.bounds.len() == 1 {
                     edits.insert(0, insert(item.bounds[0].0, "0:"));
@@ -444,28 +449,28 @@ impl Program {
 fn changed_shape(shape: &Shape, refactoring: Refactoring) -> Option<String> {
     let mut texts: Vec<String> = shape.dimensions.iter().map(|(text, _)| text.clone()).collect();
     match refactoring {
-        Refactoring::Add(at) => {
+        Refactoring::Add(dimension) => {
             // The last dimension of an assumed-size array stays the last.
             if shape.is_assumed
                 && !shape.is_deferred
                 && texts.last().is_some_and(|last| last.ends_with('*'))
-                && at >= texts.len()
+                && dimension >= texts.len()
             {
                 return None;
             }
             let is_colon = shape.dimensions.iter().all(|(text, _)| text.ends_with(':'));
-            texts.insert(at, if is_colon { ":".to_owned() } else { "9".to_owned() });
+            texts.insert(dimension, if is_colon { ":".to_owned() } else { "9".to_owned() });
         }
-        Refactoring::Exchange(one, other) => {
+        Refactoring::Exchange(first, second) => {
             if texts.iter().any(|text| text.ends_with('*')) {
                 return None;
             }
-            texts.swap(one, other);
+            texts.swap(first, second);
         }
-        Refactoring::Shift(at) if shape.is_deferred => drop(texts.get(at)?),
-        Refactoring::Shift(at) => {
-            let bounds = &shape.dimensions.get(at)?.1;
-            texts[at] = match bounds[1].as_str() {
+        Refactoring::Shift(dimension) if shape.is_deferred => drop(texts.get(dimension)?),
+        Refactoring::Shift(dimension) => {
+            let bounds = &shape.dimensions.get(dimension)?.1;
+            texts[dimension] = match bounds[1].as_str() {
                 "*" | "" => format!("{}-1:{}", bounds[0], bounds[1]),
                 upper => format!("{}-1:{upper}-1", bounds[0]),
             };
@@ -475,22 +480,22 @@ fn changed_shape(shape: &Shape, refactoring: Refactoring) -> Option<String> {
 }
 
 fn key(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
-    let of = resolved.symbol(symbol);
-    let name = tree.names.text(of.name);
-    if of.declared.is_none() && of.use_associated {
+    let entry = resolved.symbol(symbol);
+    let name = tree.names.text(entry.name);
+    if entry.declared.is_none() && entry.use_associated {
         // Look in the modules of the same file.
-        let scope = resolved.used_modules(of.scope);
+        let scope = resolved.used_modules(entry.scope);
         for (module, _) in scope {
             let unit = (tree.units.indices()).find(|&unit| tree.unit_path(unit) == module);
             let scope = unit.map(|unit| resolved.scope_of(tree.units[unit].first));
-            if let Some(found) = scope.and_then(|scope| resolved.find(scope, of.name))
-                && resolved.symbol(found).declared.is_some()
+            if let Some(module_symbol) = scope.and_then(|scope| resolved.find(scope, entry.name))
+                && resolved.symbol(module_symbol).declared.is_some()
             {
-                return key(tree, resolved, found);
+                return key(tree, resolved, module_symbol);
             }
         }
     }
-    match resolved.scope_kind(of.scope) {
+    match resolved.scope_kind(entry.scope) {
         ScopeKind::Unit(unit) => format!("{}::{name}", tree.unit_path(unit)),
         _ => format!("?::{name}"),
     }
@@ -519,19 +524,19 @@ fn apply(text: &str, edits: &[Edit]) -> (String, impl Fn(usize) -> usize + use<>
     sorted.sort();
     sorted.dedup();
     let mut result = String::new();
-    let mut at = 0;
+    let mut offset = 0;
     for edit in &sorted {
-        assert!(edit.start >= at, "edits don't overlap: {sorted:?}");
-        result.push_str(&text[at..edit.start]);
+        assert!(edit.start >= offset, "edits don't overlap: {sorted:?}");
+        result.push_str(&text[offset..edit.start]);
         result.push_str(&edit.text);
-        at = edit.end;
+        offset = edit.end;
     }
-    result.push_str(&text[at..]);
-    let place = move |old: usize| {
+    result.push_str(&text[offset..]);
+    let new_position = move |old: usize| {
         let before = sorted.iter().filter(|edit| edit.start < old);
-        before.fold(old, |place, edit| place + edit.text.len() - (edit.end - edit.start))
+        before.fold(old, |position, edit| position + edit.text.len() - (edit.end - edit.start))
     };
-    (result, place)
+    (result, new_position)
 }
 
 fn snapshot(text: &str) -> Snapshot {
@@ -543,13 +548,18 @@ fn snapshot(text: &str) -> Snapshot {
 }
 
 /// Returns the uses that `guard` reports, by position, each with its class and message.
-fn suspicious(before: &Snapshot, now: &str) -> BTreeMap<usize, (UseClass, String)> {
-    let comparison = compare(&mut before.clone(), &mut snapshot(now));
-    let starts: Vec<usize> = std::iter::once(0).chain(now.match_indices('\n').map(|(at, _)| at + 1)).collect();
-    let uses = comparison.arrays.iter().flat_map(|array| &array.uses).filter(|used| used.class < UseClass::NotCompared);
-    uses.map(|used| {
-        let start = used.place.location().start;
-        (starts[start.line as usize - 1] + start.column as usize - 1, (used.class, used.why.clone()))
+fn suspicious(before: &Snapshot, new_source: &str) -> BTreeMap<usize, (UseClass, String)> {
+    let comparison = compare(&mut before.clone(), &mut snapshot(new_source));
+    let starts: Vec<usize> =
+        std::iter::once(0).chain(new_source.match_indices('\n').map(|(offset, _)| offset + 1)).collect();
+    let uses = comparison
+        .arrays
+        .iter()
+        .flat_map(|array| &array.uses)
+        .filter(|array_use| array_use.class < UseClass::NotCompared);
+    uses.map(|array_use| {
+        let start = array_use.place.location().start;
+        (starts[start.line as usize - 1] + start.column as usize - 1, (array_use.class, array_use.why.clone()))
     })
     .collect()
 }
@@ -568,96 +578,96 @@ impl Random {
 
 /// Returns all refactorings for an array of this rank.
 fn refactorings(rank: usize) -> Vec<Refactoring> {
-    let mut all: Vec<Refactoring> = (0..=rank).map(Refactoring::Add).collect();
-    for one in 0..rank {
-        all.extend((one + 1..rank).map(|other| Refactoring::Exchange(one, other)));
+    let mut candidates: Vec<Refactoring> = (0..=rank).map(Refactoring::Add).collect();
+    for first in 0..rank {
+        candidates.extend((first + 1..rank).map(|second| Refactoring::Exchange(first, second)));
     }
-    all.extend((0..rank).map(Refactoring::Shift));
-    all
+    candidates.extend((0..rank).map(Refactoring::Shift));
+    candidates
 }
 
 /// Tests one refactoring of a set of arrays: complete, incomplete, and with a slip. Returns the number of comparisons.
 fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring, rounds: usize) -> usize {
     let Some((declarations, uses)) = program.edits(class, refactoring) else { return 0 };
-    let with = |changed: &[(usize, Vec<Edit>)], more: Vec<Edit>| {
-        let all: Vec<Edit> = declarations
+    let apply_with = |changed: &[(usize, Vec<Edit>)], extra_edits: Vec<Edit>| {
+        let all_edits: Vec<Edit> = declarations
             .iter()
             .cloned()
             .chain(changed.iter().flat_map(|(_, edits)| edits.clone()))
-            .chain(more)
+            .chain(extra_edits)
             .collect();
-        apply(&program.text, &all)
+        apply(&program.text, &all_edits)
     };
     let case = || format!("{} {class:?} {refactoring:?}", program.name);
-    let (whole, _) = with(&uses, Vec::new());
-    let found = suspicious(&program.snapshot, &whole);
-    assert!(found.is_empty(), "{}: {found:#?}\n{whole}", case());
+    let (refactored_text, _) = apply_with(&uses, Vec::new());
+    let findings = suspicious(&program.snapshot, &refactored_text);
+    assert!(findings.is_empty(), "{}: {findings:#?}\n{refactored_text}", case());
     let mut comparisons = 1;
     let is_addition = matches!(refactoring, Refactoring::Add(_));
-    let whole_snapshot = if is_addition { snapshot(&whole) } else { Snapshot::default() };
+    let whole_snapshot = if is_addition { snapshot(&refactored_text) } else { Snapshot::default() };
     if is_addition {
-        let found = suspicious(&whole_snapshot, &program.text);
-        assert!(found.is_empty(), "back from {}: {found:#?}", case());
+        let findings = suspicious(&whole_snapshot, &program.text);
+        assert!(findings.is_empty(), "back from {}: {findings:#?}", case());
         comparisons += 1;
     }
     let mut random = Random(0x9e37_79b9_7f4a_7c15 ^ (program.text.len() as u64 * 31 + uses.len() as u64));
     for round in 0..rounds {
         // If the extents are ambiguous, the majority of uses decides, so only a minority may be skipped.
-        let most = ((uses.len() - 1) / 3).min(1 + round);
-        if uses.len() < 4 || most == 0 {
+        let max_omissions = ((uses.len() - 1) / 3).min(1 + round);
+        if uses.len() < 4 || max_omissions == 0 {
             break;
         }
-        let mut left_out = BTreeSet::new();
-        let wanted = 1 + random.below(most);
-        while left_out.len() < wanted {
-            left_out.insert(random.below(uses.len()));
+        let mut omitted_uses = BTreeSet::new();
+        let omission_count = 1 + random.below(max_omissions);
+        while omitted_uses.len() < omission_count {
+            omitted_uses.insert(random.below(uses.len()));
         }
-        let kept: Vec<_> = uses
+        let updated_uses: Vec<_> = uses
             .iter()
             .enumerate()
-            .filter(|(at, _)| !left_out.contains(at))
-            .map(|(_, of_use)| of_use.clone())
+            .filter(|(index, _)| !omitted_uses.contains(index))
+            .map(|(_, use_edits)| use_edits.clone())
             .collect();
-        let (text, place) = with(&kept, Vec::new());
-        let expected: BTreeSet<usize> = left_out.iter().map(|&at| place(uses[at].0)).collect();
-        let found = suspicious(&program.snapshot, &text);
-        let places: BTreeSet<usize> = found.keys().copied().collect();
-        assert_eq!(places, expected, "left out of {}: {found:#?}\n{text}", case());
+        let (text, new_position) = apply_with(&updated_uses, Vec::new());
+        let expected: BTreeSet<usize> = omitted_uses.iter().map(|&index| new_position(uses[index].0)).collect();
+        let findings = suspicious(&program.snapshot, &text);
+        let positions: BTreeSet<usize> = findings.keys().copied().collect();
+        assert_eq!(positions, expected, "left out of {}: {findings:#?}\n{text}", case());
         let is_old = |(class, _): &(UseClass, String)| *class == UseClass::StillOld;
-        assert!(found.values().all(is_old), "left out of {}: {found:#?}\n{text}", case());
+        assert!(findings.values().all(is_old), "left out of {}: {findings:#?}\n{text}", case());
         comparisons += 1;
         if is_addition {
             // In the reverse refactoring, the same uses keep the removed dimension.
-            let edits: Vec<Edit> = left_out.iter().flat_map(|&at| uses[at].1.clone()).collect();
-            let (text, place) = apply(&program.text, &edits);
-            let expected: BTreeSet<usize> = left_out.iter().map(|&at| place(uses[at].0)).collect();
-            let found = suspicious(&whole_snapshot, &text);
-            let places: BTreeSet<usize> = found.keys().copied().collect();
-            assert_eq!(places, expected, "left out on the way back from {}: {found:#?}\n{text}", case());
-            assert!(found.values().all(is_old), "left out on the way back from {}: {found:#?}", case());
+            let edits: Vec<Edit> = omitted_uses.iter().flat_map(|&index| uses[index].1.clone()).collect();
+            let (text, new_position) = apply(&program.text, &edits);
+            let expected: BTreeSet<usize> = omitted_uses.iter().map(|&index| new_position(uses[index].0)).collect();
+            let findings = suspicious(&whole_snapshot, &text);
+            let positions: BTreeSet<usize> = findings.keys().copied().collect();
+            assert_eq!(positions, expected, "left out on the way back from {}: {findings:#?}\n{text}", case());
+            assert!(findings.values().all(is_old), "left out on the way back from {}: {findings:#?}", case());
             comparisons += 1;
         }
     }
     // If one use is also changed in another way, only that use is reported.
-    let plain: Vec<&Subscripted> = program
+    let candidates: Vec<&Subscripted> = program
         .references
         .iter()
         .filter(|reference| class.contains(&reference.array) && !reference.is_allocation && !reference.is_nested)
         .filter(|reference| reference.items.iter().any(|item| !item.is_section))
         .collect();
     for _ in 0..rounds {
-        if plain.len() < 4 {
+        if candidates.len() < 4 {
             break;
         }
-        let slipped = plain[random.below(plain.len())];
-        let indices: Vec<&Item> = slipped.items.iter().filter(|item| !item.is_section).collect();
+        let faulty_reference = candidates[random.below(candidates.len())];
+        let indices: Vec<&Item> = faulty_reference.items.iter().filter(|item| !item.is_section).collect();
         let end = indices[random.below(indices.len())].span.1;
-        let (text, place) = with_slip(&program.text, &declarations, &uses, slipped.start, end);
-        let found = suspicious(&program.snapshot, &text);
-        let expected = [place(slipped.start)];
-        assert!(found.keys().eq(expected.iter()), "slip in {}: {found:#?}\n{text}", case());
-        let differs = |(class, _): &(UseClass, String)| *class == UseClass::DiffersOtherwise;
-        assert!(found.values().all(differs), "slip in {}: {found:#?}\n{text}", case());
+        let (text, new_position) = with_slip(&program.text, &declarations, &uses, faulty_reference.start, end);
+        let findings = suspicious(&program.snapshot, &text);
+        let expected = [new_position(faulty_reference.start)];
+        assert!(findings.keys().eq(expected.iter()), "slip in {}: {findings:#?}\n{text}", case());
+        let is_unexplained = |(class, _): &(UseClass, String)| *class == UseClass::DiffersOtherwise;
+        assert!(findings.values().all(is_unexplained), "slip in {}: {findings:#?}\n{text}", case());
         comparisons += 1;
     }
     comparisons
@@ -672,19 +682,19 @@ fn with_slip(
     end: usize,
 ) -> (String, impl Fn(usize) -> usize + use<>) {
     let mut edits = declarations.to_vec();
-    let mut is_made = false;
-    for (of, edits_of_use) in uses {
+    let mut is_injected = false;
+    for (use_start, edits_of_use) in uses {
         for edit in edits_of_use {
             let mut edit = edit.clone();
             // Merge two edits at the same position into one.
-            if *of == start && edit.end == end && !is_made {
+            if *use_start == start && edit.end == end && !is_injected {
                 edit.text = if edit.start == edit.end { format!("+2{}", edit.text) } else { edit.text + "+2" };
-                is_made = true;
+                is_injected = true;
             }
             edits.push(edit);
         }
     }
-    if !is_made {
+    if !is_injected {
         edits.push(Edit { start: end, end, text: "+2".to_owned() });
     }
     apply(text, &edits)
@@ -700,7 +710,7 @@ fn refactorings_of_the_corpus_are_followed_and_slips_are_found() {
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "f90" || extension == "f"));
     paths.sort();
     let rounds = if std::env::var("CAMFORT_REFACTORINGS").is_ok_and(|value| value == "all") { 40 } else { 2 };
-    let one = |path: &std::path::PathBuf| {
+    let try_file = |path: &std::path::PathBuf| {
         let program = Program::read(path);
         let mut seen: BTreeSet<BTreeSet<String>> = BTreeSet::new();
         let mut comparisons = 0;
@@ -715,6 +725,6 @@ fn refactorings_of_the_corpus_are_followed_and_slips_are_found() {
         }
         comparisons
     };
-    let comparisons: usize = round_inputs(paths).par_iter().map(one).sum();
+    let comparisons: usize = round_inputs(paths).par_iter().map(try_file).sum();
     assert!(comparisons as u64 > round_size(1000), "{comparisons}");
 }

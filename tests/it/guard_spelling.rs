@@ -59,7 +59,8 @@ END SUBROUTINE
 
 /// Returns the first or the second version of a source.
 fn version(text: &str, side: usize) -> String {
-    let choose = |(at, part): (usize, &str)| part.split('|').nth(at % 2 * side).expect("there are two").to_owned();
+    let choose =
+        |(position, part): (usize, &str)| part.split('|').nth(position % 2 * side).expect("there are two").to_owned();
     text.split(['{', '}']).enumerate().map(choose).collect()
 }
 
@@ -74,7 +75,7 @@ fn versions(files: &[(&str, &str)]) -> Folder {
 
 /// The names that are not spelt as in the source.
 fn misspelt(text: &str) -> BTreeSet<&str> {
-    let words = text.split(|c: char| !c.is_ascii_alphanumeric());
+    let words = text.split(|character: char| !character.is_ascii_alphanumeric());
     words.filter(|word| word.contains("zz") || word.contains("ZZ")).collect()
 }
 
@@ -82,8 +83,8 @@ fn misspelt(text: &str) -> BTreeSet<&str> {
 fn every_name_keeps_its_letter_case() {
     let folder = versions(&[("grid.f90", GRID), ("called.f", CALLED), ("ocean.f90", OCEAN)]);
     for options in [["--format", "concise"], ["-v", "--statistics"], ["-v", "--diff"]] {
-        let ran = folder.run_in("now", &[&["guard", "--base", "../before"], &options[..]].concat());
-        let printed = ran.output + &ran.notes;
+        let outcome = folder.run_in("now", &[&["guard", "--base", "../before"], &options[..]].concat());
+        let printed = outcome.output + &outcome.notes;
         assert_eq!(misspelt(&printed), BTreeSet::new(), "{printed}");
     }
     let output = folder.run_in("now", &["guard", "--base", "../before", "-v", "--format", "json"]).output;

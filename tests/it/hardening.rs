@@ -38,9 +38,9 @@ fn on_a_full_disk_files_stay_as_they_are() {
         let contradicted =
             KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
         let folder = Folder::with(&[("a.f90", KERNEL), ("b.f90", KERNEL), ("c.f90", &contradicted)]);
-        let ran = after(&folder, FULL_DISK, arguments).output().unwrap();
-        let notes = String::from_utf8(ran.stderr).unwrap();
-        assert_eq!(ran.status.code(), Some(2), "{arguments}: {notes}");
+        let outcome = after(&folder, FULL_DISK, arguments).output().unwrap();
+        let notes = String::from_utf8(outcome.stderr).unwrap();
+        assert_eq!(outcome.status.code(), Some(2), "{arguments}: {notes}");
         assert!(notes.contains("could not be written"), "{arguments}: {notes}");
         assert!(!notes.contains("nothing to"), "{arguments}: {notes}");
         assert_eq!(folder.text("a.f90"), KERNEL);
@@ -55,8 +55,8 @@ fn on_a_full_disk_files_stay_as_they_are() {
 fn on_a_full_disk_results_of_before_stay() {
     for arguments in ["survey -o old a.f90", "survey --format rows -o old a.f90"] {
         let folder = Folder::with(&[("a.f90", KERNEL), ("old", "old")]);
-        let ran = after(&folder, FULL_DISK, arguments).output().unwrap();
-        assert_eq!(ran.status.code(), Some(2), "{arguments}: {}", String::from_utf8_lossy(&ran.stderr));
+        let outcome = after(&folder, FULL_DISK, arguments).output().unwrap();
+        assert_eq!(outcome.status.code(), Some(2), "{arguments}: {}", String::from_utf8_lossy(&outcome.stderr));
         assert_eq!(folder.text("old"), "old", "{arguments}");
         assert_eq!(names(&folder), ["a.f90", "old"], "{arguments}");
     }
@@ -65,8 +65,9 @@ fn on_a_full_disk_results_of_before_stay() {
 #[test]
 fn devices_and_pipes_are_written_to_and_stay() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
-    let ran = after(&folder, "mkfifo pipe; (cat pipe > copy) & true", "survey --format json -o pipe a.f90").status();
-    assert_eq!(ran.unwrap().code(), Some(0));
+    let outcome =
+        after(&folder, "mkfifo pipe; (cat pipe > copy) & true", "survey --format json -o pipe a.f90").status();
+    assert_eq!(outcome.unwrap().code(), Some(0));
     assert!(fs::metadata(folder.path("pipe")).unwrap().file_type().is_fifo());
     let direct = folder.run(&["survey", "--quiet", "--format", "json", "--output", "/dev/stdout", "a.f90"]);
     assert!(direct.output.starts_with('{'), "{}", direct.output);
@@ -85,9 +86,9 @@ fn help_that_nobody_can_read_is_a_failure() {
     }
     let folder = Folder::with(&[]);
     for arguments in ["--help", "--version", "infer --help", "explain --all", "completions bash"] {
-        let ran = after(&folder, "true", &format!("{arguments} > /dev/full")).output().unwrap();
-        assert_eq!(ran.status.code(), Some(2), "{arguments}");
-        assert!(!ran.stderr.is_empty(), "{arguments}");
+        let outcome = after(&folder, "true", &format!("{arguments} > /dev/full")).output().unwrap();
+        assert_eq!(outcome.status.code(), Some(2), "{arguments}");
+        assert!(!outcome.stderr.is_empty(), "{arguments}");
     }
 }
 
@@ -112,12 +113,12 @@ fn interrupted(environment: &[&str], signal: &str) -> (ExitStatus, Vec<String>) 
 
 /// Returns whether `env` can restore the default signal handlers. The test may have been started with signals ignored.
 fn has_default_signals() -> bool {
-    let can = Command::new("env").args(["--default-signal", "true"]).stderr(Stdio::null()).status();
-    let can = can.is_ok_and(|status| status.success());
-    if !can {
+    let probe = Command::new("env").args(["--default-signal", "true"]).stderr(Stdio::null()).status();
+    let is_supported = probe.is_ok_and(|status| status.success());
+    if !is_supported {
         report_skipped("env has no --default-signal");
     }
-    can
+    is_supported
 }
 
 #[test]
@@ -200,16 +201,20 @@ fn names_of_files_and_keys_cannot_inject_commands() {
         &["guard", "--base", "old", "."],
         &["infer", "d"],
     ] {
-        let ran = folder.run(arguments);
-        let is_control = |c: char| c.is_control() && c != '\n' && c != '\t';
-        assert!(!ran.notes.contains(is_control), "{arguments:?}: {:?}", ran.notes);
-        assert!(!ran.notes.lines().any(|line| line.trim_start().starts_with("::")), "{arguments:?}: {}", ran.notes);
+        let outcome = folder.run(arguments);
+        let is_control = |character: char| character.is_control() && character != '\n' && character != '\t';
+        assert!(!outcome.notes.contains(is_control), "{arguments:?}: {:?}", outcome.notes);
+        assert!(
+            !outcome.notes.lines().any(|line| line.trim_start().starts_with("::")),
+            "{arguments:?}: {}",
+            outcome.notes
+        );
         if arguments[1] != "--diff" {
-            assert!(!ran.output.contains(is_control), "{arguments:?}: {:?}", ran.output);
+            assert!(!outcome.output.contains(is_control), "{arguments:?}: {:?}", outcome.output);
             assert!(
-                !ran.output.lines().any(|line| line.trim_start().starts_with("::")),
+                !outcome.output.lines().any(|line| line.trim_start().starts_with("::")),
                 "{arguments:?}: {}",
-                ran.output
+                outcome.output
             );
         }
     }
@@ -227,14 +232,14 @@ fn extended_attributes_stay() {
     let entry = |tag: u16, permissions: u16, id: u32| {
         [&tag.to_le_bytes()[..], &permissions.to_le_bytes(), &id.to_le_bytes()].concat()
     };
-    let nobody = u32::MAX;
+    let undefined_id = u32::MAX;
     let list = [
         2u32.to_le_bytes().to_vec(),
-        entry(1, 6, nobody),
+        entry(1, 6, undefined_id),
         entry(2, 4, 12345),
-        entry(4, 4, nobody),
-        entry(16, 6, nobody),
-        entry(32, 0, nobody),
+        entry(4, 4, undefined_id),
+        entry(16, 6, undefined_id),
+        entry(32, 0, undefined_id),
     ]
     .concat();
     let has_list = xattr::set(&path, "system.posix_acl_access", &list).is_ok();
@@ -255,20 +260,20 @@ fn a_file_of_another_user_is_refused() {
     fs::set_permissions(folder.path("."), fs::Permissions::from_mode(0o777)).unwrap();
     fs::set_permissions(folder.path("a.f90"), fs::Permissions::from_mode(0o666)).unwrap();
     let owner = fs::metadata(folder.path("a.f90")).unwrap().uid();
-    let as_nobody = |program: &str| {
+    let unprivileged_command = |program: &str| {
         let mut command = Command::new("setpriv");
         command.args(["--reuid", "65534", "--regid", "65534", "--clear-groups", program]);
         command.current_dir(folder.path("."));
         command
     };
-    let can_run = as_nobody(PROGRAM).arg("--version").output().is_ok_and(|ran| ran.status.success());
+    let can_run = unprivileged_command(PROGRAM).arg("--version").output().is_ok_and(|outcome| outcome.status.success());
     if owner != 0 || !can_run {
         report_skipped("this needs root, setpriv and a program that everybody may run");
         return;
     }
-    let ran = as_nobody(PROGRAM).args(["infer", "a.f90"]).output().unwrap();
-    let notes = String::from_utf8(ran.stderr).unwrap();
-    assert_eq!(ran.status.code(), Some(2), "{notes}");
+    let outcome = unprivileged_command(PROGRAM).args(["infer", "a.f90"]).output().unwrap();
+    let notes = String::from_utf8(outcome.stderr).unwrap();
+    assert_eq!(outcome.status.code(), Some(2), "{notes}");
     assert!(notes.contains("'a.f90' would lose its owner"), "{notes}");
     assert_eq!(folder.text("a.f90"), KERNEL);
     assert_eq!(fs::metadata(folder.path("a.f90")).unwrap().uid(), owner);
@@ -281,8 +286,8 @@ fn no_name_of_a_file_begins_a_line_with_a_command() {
         Folder::with(&[("x\n::error::y\u{1b}[31m.f90", "x = = 1\nend\n"), ("::error::z.f90", "x = = 1\nend\n")]);
     fs::write(folder.path("--no\n::error::w"), "").unwrap();
     for arguments in ["check --show-files", "check --format junit", "check --format concise -- *.f90", "check *"] {
-        let ran = after(&folder, "true", &format!("{arguments} 2>&1")).output().unwrap();
-        let printed = String::from_utf8(ran.stdout).unwrap();
+        let outcome = after(&folder, "true", &format!("{arguments} 2>&1")).output().unwrap();
+        let printed = String::from_utf8(outcome.stdout).unwrap();
         assert!(printed.contains("::error::") && !printed.contains('\u{1b}'), "{arguments}: {printed}");
         assert!(printed.lines().all(|line| !line.trim_start().starts_with("::")), "{arguments}: {printed}");
     }
@@ -292,8 +297,8 @@ fn no_name_of_a_file_begins_a_line_with_a_command() {
 fn a_baseline_is_a_regular_file() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
     for baseline in ["pipe", "/dev/zero"] {
-        let ran = after(&folder, "mkfifo pipe", &format!("check --baseline {baseline} a.f90")).output().unwrap();
-        assert_eq!(ran.status.code(), Some(2));
-        assert!(String::from_utf8_lossy(&ran.stderr).contains("not a regular file"), "{baseline}");
+        let outcome = after(&folder, "mkfifo pipe", &format!("check --baseline {baseline} a.f90")).output().unwrap();
+        assert_eq!(outcome.status.code(), Some(2));
+        assert!(String::from_utf8_lossy(&outcome.stderr).contains("not a regular file"), "{baseline}");
     }
 }

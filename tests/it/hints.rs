@@ -2,9 +2,9 @@
 
 use crate::common::Folder;
 
-/// Infers specifications for `body` in loops over `i`, `j` and `k`, replaces `right` with `wrong`, and checks the
+/// Infers specifications for `body` in loops over `i`, `j` and `k`, replaces `right` with `faulty_text`, and checks the
 /// result.
-fn checked(body: &str, right: &str, wrong: &str) -> String {
+fn checked(body: &str, right: &str, faulty_text: &str) -> String {
     let text = format!(
         "subroutine s(n)\nreal :: a(n,n), b(n,n), f(n,n,n), g(n,n,n), x(n), y(n), z(n), w(0:n,n)\n\
          integer :: l(n)\n\
@@ -14,13 +14,16 @@ fn checked(body: &str, right: &str, wrong: &str) -> String {
     assert_eq!(folder.run(&["infer", "--all", "a.f90"]).status, 0);
     let specified = folder.text("a.f90");
     assert_eq!(specified.matches(right).count(), 1, "{specified}");
-    Folder::with(&[("a.f90", &specified.replace(right, wrong))]).run(&["check", "a.f90"]).output
+    Folder::with(&[("a.f90", &specified.replace(right, faulty_text))]).run(&["check", "a.f90"]).output
 }
 
 #[track_caller]
-fn is_undone(body: &str, right: &str, wrong: &str) {
-    let output = checked(body, right, wrong);
-    assert!(output.contains(&format!("matches the specification if '{wrong}' is changed to '{right}'\n")), "{output}");
+fn is_undone(body: &str, right: &str, faulty_text: &str) {
+    let output = checked(body, right, faulty_text);
+    assert!(
+        output.contains(&format!("matches the specification if '{faulty_text}' is changed to '{right}'\n")),
+        "{output}"
+    );
 }
 
 #[test]
@@ -35,9 +38,9 @@ fn a_hint_prefers_the_free_variable_that_the_array_uses_elsewhere() {
 
 #[test]
 fn the_variable_of_a_loop_that_is_over_is_replaced() {
-    let over = "do m = 1, n\nz(m) = 0\nend do\n";
-    is_undone(&format!("{over}y(i) = x(i+1) + z(i)"), "x(i+1)", "x(m+1)");
-    is_undone(&format!("{over}b(i,j) = a(i,j)"), "a(i,j)", "a(m,j)");
+    let finished_loop = "do m = 1, n\nz(m) = 0\nend do\n";
+    is_undone(&format!("{finished_loop}y(i) = x(i+1) + z(i)"), "x(i+1)", "x(m+1)");
+    is_undone(&format!("{finished_loop}b(i,j) = a(i,j)"), "a(i,j)", "a(m,j)");
 }
 
 #[test]
@@ -88,14 +91,14 @@ fn each_value_of_an_index_moves_past_sections() {
 
 #[test]
 fn nothing_is_hinted_after_which_the_code_would_not_conform() {
-    for (body, right, wrong) in [
+    for (body, right, faulty_text) in [
         ("y(i) = x(i) + x(i+1)", "x(i)", "sum(x(:))"),
         ("y(i) = x(i) + x(i+1)", "x(i)", "sum(x)"),
         ("y(i) = x(i) + l(i)", "x(i) + l(i)", "x(l(i))"),
         ("y(i) = t + z(i)\nt = x(i+1)", "x(i+1)", "x(n)"),
         ("b(:,j) = w(1:,j) + a(:,j)", "w(1:,j)", "w(j,:)"),
     ] {
-        let output = checked(body, right, wrong);
+        let output = checked(body, right, faulty_text);
         assert!(output.contains("error") && !output.contains("matches the specification if"), "{output}");
     }
 }
@@ -113,8 +116,8 @@ fn a_read_that_another_statement_confirms_is_not_changed() {
     for definition in
         ["t = x(i+1)\ny(i) = x(i) - t\nz(i) = x(i) + t", "m = i+1\ny(i) = x(i) - x(m)\nz(i) = x(i) + x(m)"]
     {
-        let (right, wrong) = ("forward(depth=1, dim=1) :: x\ny", "backward(depth=1, dim=1) :: x\ny");
-        let output = checked(definition, right, wrong);
+        let (right, faulty_text) = ("forward(depth=1, dim=1) :: x\ny", "backward(depth=1, dim=1) :: x\ny");
+        let output = checked(definition, right, faulty_text);
         assert!(
             output.contains("S010") && !output.contains("made 'x(i-1)'") && !output.contains("made 'i-1'"),
             "{output}"
@@ -139,12 +142,12 @@ fn one_finding_does_not_blame_the_left_side_alone() {
 
 #[test]
 fn nor_where_a_read_is_of_a_form_that_no_change_is_tried_in() {
-    for (body, right, wrong) in [
+    for (body, right, faulty_text) in [
         ("y(i) = sum(x(i-1:i+1))", "i-1:i+1", "i:i+2"),
         ("y(1:n-1) = x(1:n-1) + 1", "x(1:n-1)", "x(2:)"),
         ("t = x(i+1)\ny(i) = t\nz(i) = t", "forward(depth=1, dim=1, nonpointed) :: x\ny", "pointed(dim=1) :: x\ny"),
     ] {
-        let output = checked(body, right, wrong);
+        let output = checked(body, right, faulty_text);
         assert!(output.contains("S010") && !output.contains("matches the specification if"), "{output}");
     }
 }
@@ -168,7 +171,7 @@ fn a_section_in_a_constructor_is_not_taken_for_the_whole_operand() {
 
 #[test]
 fn the_code_is_not_repaired_where_repeated_reads_leave_a_choice() {
-    for (specification, wrong) in [
+    for (specification, faulty_expression) in [
         // Any of the three offsets could be the one that is read twice.
         ("centered(depth=1, dim=1)", "(x(i+1) - x(i))*(x(i+2) - x(i-1)) + x(i)"),
         // Either x(i) could be the missing x(i-1).
@@ -176,11 +179,11 @@ fn the_code_is_not_repaired_where_repeated_reads_leave_a_choice() {
     ] {
         let text = format!(
             "subroutine s(x, y, n)\nreal :: x(n), y(n)\ndo i = 3, n-2\n\
-             != stencil {specification} :: x\ny(i) = {wrong}\nend do\nend\n"
+             != stencil {specification} :: x\ny(i) = {faulty_expression}\nend do\nend\n"
         );
         let folder = Folder::with(&[("a.f90", &text)]);
-        let ran = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
-        assert!(ran.status == 1 && ran.output.contains("matches the specification if"), "{}", ran.output);
+        let outcome = folder.run(&["check", "--fix", "--fix-code", "a.f90"]);
+        assert!(outcome.status == 1 && outcome.output.contains("matches the specification if"), "{}", outcome.output);
         assert_eq!(folder.text("a.f90"), text);
     }
 }

@@ -81,8 +81,8 @@ fn branches_that_a_file_does_not_compile_do_not_count() {
     let expected =
         format!("#ifdef ONE\n{ANNOTATED}#endif\n    != stencil readOnce, pointed(dim=1) :: b\n    b(i) = 2 * b(i)\n");
     assert_eq!(folder.text("body.inc"), expected);
-    let wrong = second.replace("  do i", "  != region :: nonsense = centre(1)\n  do i");
-    let folder = Folder::with(&[("one.F90", &first), ("two.F90", &wrong), ("body.inc", &body)]);
+    let faulty_includer = second.replace("  do i", "  != region :: nonsense = centre(1)\n  do i");
+    let folder = Folder::with(&[("one.F90", &first), ("two.F90", &faulty_includer), ("body.inc", &body)]);
     folder.run(&["infer", "--all", "."]);
     assert_eq!(folder.text("body.inc"), body);
 }
@@ -93,8 +93,8 @@ fn a_named_file_must_agree_with_its_includers() {
     let work = "#ifndef SHIFT\n#define SHIFT 1\n#endif\nsubroutine WORK(a, b, n)\n  integer :: n, i\n  \
                 real :: a(n), b(n)\n  \
                 do i = 3, n\n    b(i) = a(i-SHIFT)\n    b(i) = 2 * b(i)\n  end do\nend subroutine\n";
-    let twice = "#define SHIFT 2\n#define WORK work_by_two\n#include \"work.F90\"\n";
-    let folder = Folder::with(&[("work.F90", work), ("twice.F90", twice)]);
+    let including_source = "#define SHIFT 2\n#define WORK work_by_two\n#include \"work.F90\"\n";
+    let folder = Folder::with(&[("work.F90", work), ("twice.F90", including_source)]);
     folder.run(&["infer", "--all", "."]);
     let expected = work.replace("    b(i) = 2", "    != stencil readOnce, pointed(dim=1) :: b\n    b(i) = 2");
     assert_eq!(folder.text("work.F90"), expected);

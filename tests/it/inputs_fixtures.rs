@@ -16,34 +16,34 @@ type Found = (String, u64, u64, String);
 #[test]
 fn exactly_the_faults_in_the_data_are_found() {
     let base = base();
-    let mut wrong = Vec::new();
+    let mut differences = Vec::new();
     let mut count = 0;
     for program in programs() {
         for case in program["data"].as_array().unwrap() {
             count += 1;
-            let found = inputs(&program, case, &[]);
-            wrong.extend(difference(&program, case, &found));
+            let findings = inputs(&program, case, &[]);
+            differences.extend(difference(&program, case, &findings));
         }
     }
     assert!(count > 90, "only {count} cases in {}", base.display());
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
 #[test]
 fn a_plan_that_was_written_finds_the_same() {
     let directory = tempfile::tempdir().unwrap();
-    let mut wrong = Vec::new();
+    let mut differences = Vec::new();
     for program in programs() {
         let plan = directory.path().join("plan.json");
         let output = command(&["inputs", "--format", "json"], &sources(&program));
         assert!(output.status.success());
         std::fs::write(&plan, output.stdout).unwrap();
         for case in program["data"].as_array().unwrap() {
-            let found = inputs(&program, case, &["--plan", plan.to_str().unwrap()]);
-            wrong.extend(difference(&program, case, &found));
+            let findings = inputs(&program, case, &["--plan", plan.to_str().unwrap()]);
+            differences.extend(difference(&program, case, &findings));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
 /// Data that was never checked must not count as valid.
@@ -51,9 +51,9 @@ fn a_plan_that_was_written_finds_the_same() {
 fn data_that_no_program_reads_is_an_error() {
     let (program, data) = (base().join("tides/tides.f90"), base().join("tides/records.dat"));
     let check = format!("--check=unknown={}", data.display());
-    let ran = command(&["inputs", &check], &[program.display().to_string()]);
-    assert_eq!(ran.status.code(), Some(2));
-    let notes = String::from_utf8_lossy(&ran.stderr);
+    let outcome = command(&["inputs", &check], &[program.display().to_string()]);
+    assert_eq!(outcome.status.code(), Some(2));
+    let notes = String::from_utf8_lossy(&outcome.stderr);
     assert!(notes.contains("nothing was checked") && !notes.contains("no problems found"), "{notes}");
 }
 
@@ -62,9 +62,9 @@ fn an_error_that_hides_a_later_file_is_the_result_of_the_run() {
     let path = |name: &str| base().join("stations").join(name).display().to_string();
     let settings = format!("--check=*={}", path("control.stdin.nml"));
     let data = format!("--check=44={}", path("control.stations.dat"));
-    let ran = command(&["inputs", &settings, &data], &[path("stations.f90")]);
-    assert_eq!(ran.status.code(), Some(1));
-    let notes = String::from_utf8_lossy(&ran.stderr);
+    let outcome = command(&["inputs", &settings, &data], &[path("stations.f90")]);
+    assert_eq!(outcome.status.code(), Some(1));
+    let notes = String::from_utf8_lossy(&outcome.stderr);
     assert!(notes.contains("control.stations.dat' is not checked"), "{notes}");
 }
 
@@ -74,9 +74,9 @@ fn data_that_a_saved_plan_does_not_read_is_named_with_advice() {
     let plan = directory.path().join("plan.json");
     let program = base().join("tides/tides.f90").display().to_string();
     std::fs::write(&plan, command(&["inputs", "--format", "json"], &[program]).stdout).unwrap();
-    let ran = command(&["inputs", "--check=unknown=records.dat", "--plan", plan.to_str().unwrap()], &[]);
-    assert_eq!(ran.status.code(), Some(2));
-    let notes = String::from_utf8_lossy(&ran.stderr);
+    let outcome = command(&["inputs", "--check=unknown=records.dat", "--plan", plan.to_str().unwrap()], &[]);
+    assert_eq!(outcome.status.code(), Some(2));
+    let notes = String::from_utf8_lossy(&outcome.stderr);
     assert!(notes.contains("cannot match 'unknown=records.dat'") && notes.contains("--check UNIT=FILE"), "{notes}");
 }
 
@@ -100,14 +100,14 @@ fn values_that_declarations_give_are_known() {
         std::fs::write(&data, text).unwrap();
         let check = format!("--check=*={}", data.display());
         let source = base().join("known/known.f90").display().to_string();
-        let ran = command(&["inputs", "--format", "json", &check], &[source]);
-        let document: Value = serde_json::from_slice(&ran.stdout).unwrap();
-        let found = document["findings"].as_array().unwrap();
-        let stops: Vec<bool> = found
+        let outcome = command(&["inputs", "--format", "json", &check], &[source]);
+        let document: Value = serde_json::from_slice(&outcome.stdout).unwrap();
+        let findings = document["findings"].as_array().unwrap();
+        let stops: Vec<bool> = findings
             .iter()
-            .map(|one| expected.is_some_and(|text| one.to_string().contains(&format!("(\\\"{text}\\\")"))))
+            .map(|finding| expected.is_some_and(|text| finding.to_string().contains(&format!("(\\\"{text}\\\")"))))
             .collect();
-        assert_eq!(stops, vec![true; usize::from(expected.is_some())], "{text}: {found:?}");
+        assert_eq!(stops, vec![true; usize::from(expected.is_some())], "{text}: {findings:?}");
     }
 }
 
@@ -123,17 +123,17 @@ fn the_known_part_of_a_condition_gives_a_warning() {
                    if (n < 1) stop 'n'\nend if\nif (m < 1) stop 'm'\nprint *, n, m\nend\n";
     let sources = [file("p.f90", program)];
     let check = format!("--check=*={}", file("in.txt", "0 0\n"));
-    let told = |options: &[&str]| {
-        let ran = command(&[&["inputs", "--format", "concise", &check], options].concat(), &sources);
-        (ran.status.code(), String::from_utf8(ran.stdout).unwrap())
+    let check_with = |options: &[&str]| {
+        let outcome = command(&[&["inputs", "--format", "concise", &check], options].concat(), &sources);
+        (outcome.status.code(), String::from_utf8(outcome.stdout).unwrap())
     };
-    let (status, exact) = told(&[]);
+    let (status, exact) = check_with(&[]);
     assert!(status == Some(1) && exact.contains("m >= 1") && !exact.contains("n >= 1"), "{exact}");
-    let (_, all) = told(&["--approximate"]);
-    let warned = all.lines().find(|line| line.contains("n >= 1")).unwrap();
-    assert!(warned.contains("warning") && all.lines().count() == 2, "{all}");
+    let (_, approximate_output) = check_with(&["--approximate"]);
+    let warned = approximate_output.lines().find(|line| line.contains("n >= 1")).unwrap();
+    assert!(warned.contains("warning") && approximate_output.lines().count() == 2, "{approximate_output}");
     std::fs::write(directory.path().join("in.txt"), "0 1\n").unwrap();
-    assert_eq!(told(&["--approximate"]).0, Some(0));
+    assert_eq!(check_with(&["--approximate"]).0, Some(0));
     let plan = String::from_utf8(command(&["inputs", "--approximate"], &sources).stdout).unwrap();
     assert!(plan.contains("needs m >= 1") && plan.contains("approx. n >= 1"), "{plan}");
 }
@@ -150,30 +150,30 @@ fn failures_of_the_configuration_count() {
                    if (m < 1) call report(fatal, 'm')\nif (k < 1) call report(1, 'k')\nif (n > 9) stop 'large'\n\
                    stop 'done'\nend\n";
     let sources = [file("p.f90", program)];
-    let told = |config: &str, data: &str| {
+    let output_for = |config: &str, data: &str| {
         let config = format!("--config={}", file("camfort.toml", config));
         let check = format!("--check=*={}", file("in.txt", data));
-        let ran = command(&["inputs", "--format", "concise", &config, &check], &sources);
-        String::from_utf8(ran.stdout).unwrap()
+        let outcome = command(&["inputs", "--format", "concise", &config, &check], &sources);
+        String::from_utf8(outcome.stdout).unwrap()
     };
-    assert_eq!(told("", "0 0 0\n"), "");
+    assert_eq!(output_for("", "0 0 0\n"), "");
     let fatal = "[requires]\nfatal = [\"endrun\", \"report(1 = FATAL)\"]\n";
-    assert_eq!(told(fatal, "1 1 0\n"), "");
-    let found = told(fatal, "0 0 0\n");
-    let lines: Vec<&str> = found.lines().collect();
-    let named = |line: usize, place: &str| lines[line].contains("I002") && lines[line].contains(place);
-    assert!(lines.len() == 2 && named(0, "p.f90:4") && named(1, "p.f90:5"), "{found}");
+    assert_eq!(output_for(fatal, "1 1 0\n"), "");
+    let output = output_for(fatal, "0 0 0\n");
+    let lines: Vec<&str> = output.lines().collect();
+    let is_reported_at = |line: usize, location: &str| lines[line].contains("I002") && lines[line].contains(location);
+    assert!(lines.len() == 2 && is_reported_at(0, "p.f90:4") && is_reported_at(1, "p.f90:5"), "{output}");
     let stops = "integer :: n\nread (*, *) n\nif (n < 1) call finish\nend\nsubroutine finish\nstop 'halt'\nend\n";
     let sources = [file("q.f90", stops)];
-    let told = |config: &str| {
+    let output_for = |config: &str| {
         let config = format!("--config={}", file("camfort.toml", config));
         let check = format!("--check=*={}", file("in.txt", "0\n"));
-        let ran = command(&["inputs", "--format", "concise", &config, &check], &sources);
-        String::from_utf8(ran.stdout).unwrap()
+        let outcome = command(&["inputs", "--format", "concise", &config, &check], &sources);
+        String::from_utf8(outcome.stdout).unwrap()
     };
-    assert_eq!(told(""), "");
-    let found = told("[requires]\nstops = \"text\"\n");
-    assert!(found.lines().count() == 1 && found.contains("I002"), "{found}");
+    assert_eq!(output_for(""), "");
+    let output = output_for("[requires]\nstops = \"text\"\n");
+    assert!(output.lines().count() == 1 && output.contains("I002"), "{output}");
 }
 
 /// Tests one small program for each feature of plans. `kinds/x.plan` is the plan of `kinds/x.f90`, and comments
@@ -187,23 +187,23 @@ fn small_programs_have_their_plans_and_findings() {
         .filter(|name| name.ends_with(".f90"))
         .collect();
     programs.sort();
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for program in programs {
         let plan = directory.join(program.replace(".f90", ".plan"));
-        let ran = run_in(&directory, &["inputs".to_owned(), program.clone()]);
+        let printed_plan = run_in(&directory, &["inputs".to_owned(), program.clone()]);
         if std::env::var_os("UPDATE_PLANS").is_some() {
-            std::fs::write(&plan, &ran).unwrap();
+            std::fs::write(&plan, &printed_plan).unwrap();
         }
         let expected = std::fs::read_to_string(&plan).unwrap_or_default();
-        if ran != expected {
-            wrong.push(format!("{program}: the plan is\n{ran}\nand not\n{expected}"));
+        if printed_plan != expected {
+            failures.push(format!("{program}: the plan is\n{printed_plan}\nand not\n{expected}"));
         }
         let text = std::fs::read_to_string(directory.join(&program)).unwrap();
         for case in text.lines().filter_map(|line| line.trim().strip_prefix("!! ")) {
-            wrong.extend(wrong_case(&directory.join(&program), case));
+            failures.extend(wrong_case(&directory.join(&program), case));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Two external procedures with the same name are ambiguous, unless one is in the file of another program.
@@ -219,13 +219,13 @@ fn two_procedures_with_one_name_are_ambiguous() {
         let paths = paths.iter().map(|path| (*path).to_owned());
         run_in(directory.path(), &[vec!["inputs".to_owned()], paths.collect()].concat())
     };
-    let followed = plan(&["a.f90", "b.f90", "c.f90"]);
-    assert!(followed.contains("b.f90:3") && followed.contains("needs n >= 1"), "{followed}");
+    let resolved_plan = plan(&["a.f90", "b.f90", "c.f90"]);
+    assert!(resolved_plan.contains("b.f90:3") && resolved_plan.contains("needs n >= 1"), "{resolved_plan}");
     file("d.f90", reads);
-    assert_eq!(plan(&["a.f90", "b.f90", "c.f90", "d.f90"]), followed, "a copy changes nothing");
+    assert_eq!(plan(&["a.f90", "b.f90", "c.f90", "d.f90"]), resolved_plan, "a copy changes nothing");
     file("d.f90", &reads.replace("(*, *)", "(*, '(i3)')"));
-    let lost = plan(&["a.f90", "b.f90", "c.f90", "d.f90"]);
-    assert!(lost.contains("the input is unknown"), "{lost}");
+    let ambiguous_plan = plan(&["a.f90", "b.f90", "c.f90", "d.f90"]);
+    assert!(ambiguous_plan.contains("the input is unknown"), "{ambiguous_plan}");
 }
 
 /// Checks one line `NAME=TEXT ; … -> CODE NAME:LINE:COLUMN …`, and returns the difference if there is one.
@@ -233,28 +233,29 @@ fn wrong_case(program: &Path, case: &str) -> Option<String> {
     let directory = tempfile::tempdir().unwrap();
     let (data, expected) = case.split_once("->").unwrap();
     let mut arguments = vec!["inputs".to_owned(), "--format=json".to_owned(), program.display().to_string()];
-    for one in data.split(" ; ") {
-        let (name, text) = one.trim().split_once('=').unwrap();
+    for data_file in data.split(" ; ") {
+        let (name, text) = data_file.trim().split_once('=').unwrap();
         let file = if name == "*" { "stdin" } else { name };
         std::fs::write(directory.path().join(file), text.replace("\\n", "\n")).unwrap();
         arguments.extend(["--check".to_owned(), format!("{name}={file}")]);
     }
-    let found = run_in(directory.path(), &arguments);
-    let document: Value = serde_json::from_str(&found).unwrap_or_else(|_| panic!("{case}: {found}"));
+    let output = run_in(directory.path(), &arguments);
+    let document: Value = serde_json::from_str(&output).unwrap_or_else(|_| panic!("{case}: {output}"));
     let findings = document["findings"].as_array().unwrap().iter();
-    let found = findings.map(|one| {
-        let start = &one["span"]["start"];
-        let (code, path) = (one["code"].as_str().unwrap(), one["path"].as_str().unwrap());
+    let descriptions = findings.map(|finding| {
+        let start = &finding["span"]["start"];
+        let (code, path) = (finding["code"].as_str().unwrap(), finding["path"].as_str().unwrap());
         format!("{code} {path}:{}:{}", start["line"], start["column"])
     });
-    let found: Vec<String> = found.collect();
-    let expected: Vec<&str> = expected.split(',').map(str::trim).filter(|it| !it.is_empty()).collect();
-    (found != expected).then(|| format!("{} {case}: {found:?}", program.display()))
+    let actual: Vec<String> = descriptions.collect();
+    let expected: Vec<&str> = expected.split(',').map(str::trim).filter(|entry| !entry.is_empty()).collect();
+    (actual != expected).then(|| format!("{} {case}: {actual:?}", program.display()))
 }
 
 fn run_in(directory: &Path, arguments: &[String]) -> String {
-    let ran = Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).current_dir(directory).output().unwrap();
-    String::from_utf8(ran.stdout).unwrap()
+    let outcome =
+        Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).current_dir(directory).output().unwrap();
+    String::from_utf8(outcome.stdout).unwrap()
 }
 
 fn base() -> PathBuf {
@@ -293,30 +294,33 @@ fn inputs(program: &Value, case: &Value, options: &[&str]) -> BTreeSet<Found> {
     let text = String::from_utf8(output.stdout).unwrap();
     let document: Value = serde_json::from_str(&text).unwrap_or_else(|_| panic!("{text}"));
     let findings = document["findings"].as_array().unwrap().iter();
-    let found = findings.map(|finding| {
+    let summaries = findings.map(|finding| {
         let start = &finding["span"]["start"];
         let path = finding["path"].as_str().unwrap();
         let name = Path::new(path).file_name().unwrap().to_string_lossy().into_owned();
         let (line, column) = (start["line"].as_u64().unwrap(), start["column"].as_u64().unwrap());
         (name, line, column, finding["code"].as_str().unwrap().to_owned())
     });
-    found.filter(|found| found.3.starts_with('I')).collect()
+    summaries.filter(|finding| finding.3.starts_with('I')).collect()
 }
 
-fn difference(program: &Value, case: &Value, found: &BTreeSet<Found>) -> Option<String> {
-    let (mut must, mut may) = (BTreeSet::new(), BTreeSet::new());
-    for one in case["expect"].as_array().unwrap() {
-        let file = Path::new(one["file"].as_str().unwrap()).file_name().unwrap().to_string_lossy().into_owned();
-        let (line, column) = (one["line"].as_u64().unwrap(), one["column"].as_u64().unwrap());
-        let expected = (file, line, column, one["code"].as_str().unwrap().to_owned());
-        if one["optional"] == Value::Bool(true) {
-            may.insert(expected)
+fn difference(program: &Value, case: &Value, findings: &BTreeSet<Found>) -> Option<String> {
+    let (mut required_findings, mut optional_findings) = (BTreeSet::new(), BTreeSet::new());
+    for expectation in case["expect"].as_array().unwrap() {
+        let file = Path::new(expectation["file"].as_str().unwrap()).file_name().unwrap().to_string_lossy().into_owned();
+        let (line, column) = (expectation["line"].as_u64().unwrap(), expectation["column"].as_u64().unwrap());
+        let expected = (file, line, column, expectation["code"].as_str().unwrap().to_owned());
+        if expectation["optional"] == Value::Bool(true) {
+            optional_findings.insert(expected)
         } else {
-            must.insert(expected)
+            required_findings.insert(expected)
         };
     }
-    let missing: Vec<&Found> = must.difference(found).collect();
-    let surplus: Vec<&Found> = found.iter().filter(|one| !must.contains(*one) && !may.contains(*one)).collect();
+    let missing: Vec<&Found> = required_findings.difference(findings).collect();
+    let surplus: Vec<&Found> = findings
+        .iter()
+        .filter(|finding| !required_findings.contains(*finding) && !optional_findings.contains(*finding))
+        .collect();
     let is_right = missing.is_empty() && surplus.is_empty();
     (!is_right).then(|| format!("{} {}: missing {missing:?}, surplus {surplus:?}", program["name"], case["name"]))
 }
@@ -349,9 +353,12 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
         let printed = run_in(&base().join(directory), &arguments);
         let printed: Vec<&str> = printed.lines().map(str::trim).collect();
         let lines = text.lines().skip_while(|line| !line.trim().starts_with(first));
-        let shown = lines.take_while(|line| line.starts_with("    ") && line.trim() != "…").map(str::trim);
-        let shown: Vec<&str> = shown.collect();
-        assert!(shown.len() > 3, "{first} is no example any more");
-        assert!(printed.windows(shown.len()).any(|lines| lines == shown), "{shown:#?} is not in {printed:#?}");
+        let example_lines = lines.take_while(|line| line.starts_with("    ") && line.trim() != "…").map(str::trim);
+        let example_lines: Vec<&str> = example_lines.collect();
+        assert!(example_lines.len() > 3, "{first} is no example any more");
+        assert!(
+            printed.windows(example_lines.len()).any(|lines| lines == example_lines),
+            "{example_lines:#?} is not in {printed:#?}"
+        );
     }
 }

@@ -12,13 +12,13 @@ fn reader(name: &str, declarations: &str) -> String {
 /// Returns the findings in a namelist file as `line:column code severity`, separated by commas.
 fn findings(sources: &[(&str, &str)], data: &str) -> String {
     let folder = Folder::with(&[sources, &[("run.nml", data)]].concat());
-    let ran = folder.run(&["inputs", "--format=concise", "--check=run.nml"]);
-    assert_ne!(ran.status, 2, "{}", ran.notes);
+    let outcome = folder.run(&["inputs", "--format=concise", "--check=run.nml"]);
+    assert_ne!(outcome.status, 2, "{}", outcome.notes);
     let summary = |line: &str| {
         let words: Vec<&str> = line.trim_start_matches("run.nml:").split([' ']).take(3).collect();
         words.iter().map(|word| word.trim_end_matches(':')).collect::<Vec<_>>().join(" ")
     };
-    ran.output.lines().map(summary).collect::<Vec<_>>().join(", ")
+    outcome.output.lines().map(summary).collect::<Vec<_>>().join(", ")
 }
 
 fn assert_findings(sources: &[(&str, &str)], cases: &[(&str, &str)]) {
@@ -77,10 +77,10 @@ fn arrays_without_constant_bounds_are_checked_as_far_as_possible() {
 
 #[test]
 fn a_value_is_wrong_only_if_it_is_wrong_for_every_declaration() {
-    let (one, other) = (reader("s", "namelist /g/ n, i"), reader("t", "real :: n\nnamelist /g/ n, x"));
+    let (first_reader, second_reader) = (reader("s", "namelist /g/ n, i"), reader("t", "real :: n\nnamelist /g/ n, x"));
     let cases =
         [("&g n = 1.5 /\n", ""), ("&g i = 1 /\n", ""), ("&g n = 'a', k = 1 /\n", "1:8 I001 error, 1:13 I005 error")];
-    assert_findings(&[("s.f90", &one), ("t.f90", &other)], &cases);
+    assert_findings(&[("s.f90", &first_reader), ("t.f90", &second_reader)], &cases);
 
     let branches =
         reader("s", "#ifdef WIDE\nreal :: v(3)\nnamelist /g/ n\n#else\nreal :: v(2)\n#endif\nnamelist /g/ v");
@@ -119,8 +119,8 @@ fn a_cached_check_follows_edits_of_the_data_and_of_the_sources() {
         std::fs::write(folder.path("main.f90"), main(limit)).unwrap();
         std::fs::write(folder.path("run.nml"), data).unwrap();
         let mut command = folder.command(&["inputs", "--check=run.nml"]);
-        let ran = command.env("CAMFORT_CACHE_DIR", folder.path(".cache")).output().unwrap();
-        assert_eq!(ran.status.code(), Some(status), "{limit} {data}");
+        let outcome = command.env("CAMFORT_CACHE_DIR", folder.path(".cache")).output().unwrap();
+        assert_eq!(outcome.status.code(), Some(status), "{limit} {data}");
     }
 }
 
@@ -128,8 +128,9 @@ fn a_cached_check_follows_edits_of_the_data_and_of_the_sources() {
 fn success_is_not_claimed_if_no_condition_was_checked() {
     for (test, is_claimed) in [("", false), ("if (n < 1) stop 1", true), ("if (n < 1) call fatal(n)", false)] {
         let source = format!("namelist /g/ n\nread (*, g)\n{test}\nend\n");
-        let ran = Folder::with(&[("s.f90", &source), ("run.nml", "&g n = 1 /\n")]).run(&["inputs", "--check=run.nml"]);
-        assert_eq!((ran.status, ran.notes.contains("no problems")), (0, is_claimed), "{}", ran.notes);
+        let outcome =
+            Folder::with(&[("s.f90", &source), ("run.nml", "&g n = 1 /\n")]).run(&["inputs", "--check=run.nml"]);
+        assert_eq!((outcome.status, outcome.notes.contains("no problems")), (0, is_claimed), "{}", outcome.notes);
     }
 }
 
@@ -138,11 +139,11 @@ fn missing_declarations_cause_no_findings_and_are_mentioned() {
     let source = reader("s", "use missing, only: p, h, ik\ninteger(ik) :: n\nnamelist /g/ p, n")
         .replace("read (", "read (text, nml=h)\nread (");
     let folder = Folder::with(&[("s.f90", &source), ("run.nml", "&g p%q = 'a', 2, n = 99999999999 /\n&h z = 1 /\n")]);
-    let ran = folder.run(&["inputs", "--check=run.nml"]);
+    let outcome = folder.run(&["inputs", "--check=run.nml"]);
     let closing = "run.nml: 1 of 2 groups, 1 value and 0 conditions checked; &h is not declared in these files; \
                    2 values of unknown type skipped";
-    assert!(ran.status == 0 && ran.output.is_empty(), "{}", ran.output);
-    assert!(ran.notes.contains(closing) && !ran.notes.contains("no problems"), "{}", ran.notes);
+    assert!(outcome.status == 0 && outcome.output.is_empty(), "{}", outcome.output);
+    assert!(outcome.notes.contains(closing) && !outcome.notes.contains("no problems"), "{}", outcome.notes);
 }
 
 #[test]
@@ -164,22 +165,26 @@ fn each_file_is_checked_alone_and_an_unchecked_file_fails_the_run() {
     let files =
         [("main.f90", main), ("a.nml", "&g n = 0 /\n"), ("b.nml", "&g n = 1 /\n"), ("c.nml", "&other n = 1 /\n")];
     let folder = Folder::with(&files);
-    let ran = folder.run(&["inputs", "--format=concise", "--check=a.nml", "--check=b.nml"]);
+    let outcome = folder.run(&["inputs", "--format=concise", "--check=a.nml", "--check=b.nml"]);
     assert!(
-        ran.status == 1 && ran.output.lines().count() == 1 && ran.output.starts_with("a.nml:1:8: I002"),
+        outcome.status == 1 && outcome.output.lines().count() == 1 && outcome.output.starts_with("a.nml:1:8: I002"),
         "{}",
-        ran.output
+        outcome.output
     );
     assert!(
-        ran.notes.contains("\na.nml: 1 of 1 group") && ran.notes.contains("\nb.nml: 1 of 1 group"),
+        outcome.notes.contains("\na.nml: 1 of 1 group") && outcome.notes.contains("\nb.nml: 1 of 1 group"),
         "{}",
-        ran.notes
+        outcome.notes
     );
 
     let folder = Folder::with(&[("s.f90", &reader("s", "namelist /g/ n")), files[2], files[3]]);
     for (file, message) in [("c.nml", "no group of 'c.nml' could be checked"), ("d.nml", "cannot read 'd.nml'")] {
-        let ran = folder.run(&["inputs", "--check=b.nml", "--check", file]);
-        assert!(ran.status == 2 && ran.notes.contains(message) && !ran.notes.contains("no problems"), "{}", ran.notes);
+        let outcome = folder.run(&["inputs", "--check=b.nml", "--check", file]);
+        assert!(
+            outcome.status == 2 && outcome.notes.contains(message) && !outcome.notes.contains("no problems"),
+            "{}",
+            outcome.notes
+        );
     }
 }
 
@@ -189,8 +194,8 @@ fn the_schema_has_types_defaults_and_comments() {
                         ! v :: the first\n!      and the second\ninteger :: k, v(0:1)\nlogical :: on, off\n\
                         namelist /g/ p, k, v, on, off";
     let source = reader("s", declarations).replace("read (", "on = .true.\nif (on) off = .false.\nread (");
-    let ran = Folder::with(&[("s.f90", &source)]).run(&["inputs", "--namelists=schema"]);
-    let schema: Value = serde_json::from_str(&ran.output).unwrap();
+    let outcome = Folder::with(&[("s.f90", &source)]).run(&["inputs", "--namelists=schema"]);
+    let schema: Value = serde_json::from_str(&outcome.output).unwrap();
     let group = &schema["properties"]["g"]["properties"];
     let weight =
         json!({"type": "number", "default": 1.5, "description": "weight", "x-type": "real(8)", "x-default": "1.5d0"});
@@ -203,10 +208,10 @@ fn the_schema_has_types_defaults_and_comments() {
 fn the_examples_of_the_manual_are_what_the_program_prints() {
     let page = std::fs::read_to_string(root().join("docs/how-to/namelists.md")).unwrap();
     let read = |name: &str| std::fs::read_to_string(root().join("tests/fixtures/inputs/harbour").join(name)).unwrap();
-    let (settings, program, slips) = (read("settings.f90"), read("harbour.f90"), read("slips.nml"));
-    let folder = Folder::with(&[("settings.f90", &settings), ("harbour.f90", &program), ("slips.nml", &slips)]);
+    let (settings, program, faulty_data) = (read("settings.f90"), read("harbour.f90"), read("slips.nml"));
+    let folder = Folder::with(&[("settings.f90", &settings), ("harbour.f90", &program), ("slips.nml", &faulty_data)]);
     let checked = folder.run(&["inputs", "--check", "slips.nml", "--format", "concise"]).output;
-    for printed in [&slips, &checked, &folder.run(&["inputs", "--namelists"]).output] {
+    for printed in [&faulty_data, &checked, &folder.run(&["inputs", "--namelists"]).output] {
         let indented: String = printed.lines().map(|line| format!("    {line}").trim_end().to_owned() + "\n").collect();
         assert!(printed.lines().count() >= 5 && page.contains(&indented), "{printed}");
     }
@@ -214,10 +219,10 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
     assert!(markdown.contains("| `drag` | `real` | `0.0025` | bottom drag coefficient |  |\n"), "{markdown}");
 }
 
-/// Returns a program that executes the statements `reading`, and then requires `n` of the group `g` to be positive.
-fn tester(reading: &str) -> String {
+/// Returns a program that executes the statements `read_statements`, and then requires `n` of the group `g` to be positive.
+fn tester(read_statements: &str) -> String {
     format!(
-        "program p\nimplicit none\ninteger :: n = 0, k = 0, status\nnamelist /g/ n, k\n{reading}\n\
+        "program p\nimplicit none\ninteger :: n = 0, k = 0, status\nnamelist /g/ n, k\n{read_statements}\n\
          if (n < 1) error stop 'n'\nend program\n"
     )
 }
@@ -246,9 +251,9 @@ fn the_tests_of_a_program_that_opens_another_file_do_not_apply() {
 fn a_file_without_any_group_is_not_a_success() {
     let source = tester("n = 1\nopen (10, file='run.nml')\nread (10, g, iostat=status)");
     let folder = Folder::with(&[("p.f90", &source), ("run.nml", "& g\n n = 0\n/\n")]);
-    let ran = folder.run(&["inputs", "--check=run.nml"]);
-    assert_eq!(ran.status, 2);
-    assert!(ran.notes.contains("no namelist group was found in it"), "{}", ran.notes);
+    let outcome = folder.run(&["inputs", "--check=run.nml"]);
+    assert_eq!(outcome.status, 2);
+    assert!(outcome.notes.contains("no namelist group was found in it"), "{}", outcome.notes);
 }
 
 #[test]
@@ -271,8 +276,8 @@ fn a_string_over_several_lines_may_look_like_an_assignment() {
 
 /// Returns everything that `inputs` prints for a program, with `data` in the file `run.nml`.
 fn printed(source: &str, data: &str, option: &str) -> String {
-    let ran = Folder::with(&[("s.f90", source), ("run.nml", data)]).run(&["inputs", option]);
-    ran.output + &ran.notes
+    let outcome = Folder::with(&[("s.f90", source), ("run.nml", data)]).run(&["inputs", option]);
+    outcome.output + &outcome.notes
 }
 
 #[test]

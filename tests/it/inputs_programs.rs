@@ -5,9 +5,9 @@ use crate::common::{Folder, root};
 /// Checks `data` as `run.nml` against the sources at a path, and returns both output streams.
 fn checked(source: &str, data: &str, arguments: &[&str]) -> String {
     let folder = Folder::with(&[("main.f90", source), ("run.nml", data)]);
-    let ran = folder.run(&[&["inputs", "--format=concise", "--check=run.nml"], arguments].concat());
-    let notes = ran.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed"));
-    ran.output + &notes.collect::<String>()
+    let outcome = folder.run(&[&["inputs", "--format=concise", "--check=run.nml"], arguments].concat());
+    let notes = outcome.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed"));
+    outcome.output + &notes.collect::<String>()
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_fault_after_a_possible_end_is_not_an_error() {
 #[test]
 fn crossing_paths_are_not_enumerated() {
     let tests: String =
-        (0..60).map(|it| format!("if (x > {it}) then\nx = f(x)\nif (x < 0) go to 9\nend if\n")).collect();
+        (0..60).map(|number| format!("if (x > {number}) then\nx = f(x)\nif (x < 0) go to 9\nend if\n")).collect();
     let printed = checked(&format!("{tests}x = 0\n9 read *, n\nend\n"), "x\n", &["main.f90"]);
     assert!(printed.starts_with("run.nml:1:1: I001 error"), "{printed}");
 }

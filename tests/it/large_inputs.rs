@@ -12,15 +12,15 @@ fn each(count: usize, piece: impl Fn(usize) -> String) -> String {
     (0..count).map(piece).collect()
 }
 
-/// Wraps `inside` in `count` levels of nesting.
-fn nested(count: usize, open: &str, inside: &str, close: &str) -> String {
-    open.repeat(count) + inside + &close.repeat(count)
+/// Wraps `contents` in `count` levels of nesting.
+fn nested(count: usize, open: &str, contents: &str, close: &str) -> String {
+    open.repeat(count) + contents + &close.repeat(count)
 }
 
 /// Returns an expression, an index, a specification and a chain of signs, each nested `count` deep, and then an
 /// ordinary statement.
 pub fn deep_brackets(count: usize) -> String {
-    let nested = |open, inside, close| nested(count, open, inside, close);
+    let nested = |open, contents, close| nested(count, open, contents, close);
     in_loop(
         &[
             format!("x = {}", nested("(", "1.0", ")")),
@@ -124,24 +124,24 @@ fn flows(count: usize) -> Vec<(&'static str, String)> {
 
 /// Deeply nested constructs.
 fn nests(count: usize) -> Vec<(&'static str, String)> {
-    let many = 10 * count;
-    let own_variables = each(count, |n| format!("do k{n} = 1, 2\nx{n} = a(k{n}-1) + x{}\n", n.saturating_sub(1)));
+    let depth = 10 * count;
+    let scalar_loops = each(count, |n| format!("do k{n} = 1, 2\nx{n} = a(k{n}-1) + x{}\n", n.saturating_sub(1)));
     vec![
-        ("do_loops", in_loop(&nested(many, "do j = 1, 2\n", "b(i) = a(i-1)\n", "end do\n"))),
-        ("do_loops_with_scalars", in_loop(&(own_variables + "b(i) = x1\n" + &"end do\n".repeat(count)))),
+        ("do_loops", in_loop(&nested(depth, "do j = 1, 2\n", "b(i) = a(i-1)\n", "end do\n"))),
+        ("do_loops_with_scalars", in_loop(&(scalar_loops + "b(i) = x1\n" + &"end do\n".repeat(count)))),
         ("exits", in_loop(&nested(count, "do j = 1, 9\n", "", "if (x > 1) exit\nx = a(i)\nb(i) = x\nend do\n"))),
-        ("blocks", in_loop(&nested(many, "block\n", "b(i) = a(i-1)\n", "end block\n"))),
+        ("blocks", in_loop(&nested(depth, "block\n", "b(i) = a(i-1)\n", "end block\n"))),
         (
             "associations",
             in_loop(&nested(count, "associate (a => a)\n", &"b(i) = a(i-1)\n".repeat(count), "end associate\n")),
         ),
-        ("deep_associations", in_loop(&nested(many, "associate (x => x)\n", "b(i) = a(i-1)\n", "end associate\n"))),
-        ("ifs_left_open", in_loop(&"if (x > 1) then\n".repeat(many))),
+        ("deep_associations", in_loop(&nested(depth, "associate (x => x)\n", "b(i) = a(i-1)\n", "end associate\n"))),
+        ("ifs_left_open", in_loop(&"if (x > 1) then\n".repeat(depth))),
         (
             "units",
             each(count, |n| format!("subroutine s{n}(a, b)\nreal a(*), b(*)\ndo i = 1, 9\nb(i) = a(i)\nend do\nend\n")),
         ),
-        ("contained", nested(many, "subroutine s\ncontains\n", "", "end\n")),
+        ("contained", nested(depth, "subroutine s\ncontains\n", "", "end\n")),
     ]
 }
 
@@ -172,14 +172,14 @@ fn expressions(count: usize) -> Vec<(&'static str, String)> {
 
 /// Macros and conditions.
 fn preprocessed(count: usize) -> Vec<(&'static str, String)> {
-    let few = count.min(200);
-    let doubled = each(few, |n| format!("#define M{} M{n} M{n}\n", n + 1));
-    let growing = each(few, |n| format!("#define M{} M{n} + M{n}\n", n + 1));
-    let ring = each(count, |n| format!("#define M{n} M{} + 1\n", (n + 1) % count));
+    let depth = count.min(200);
+    let doubled = each(depth, |n| format!("#define M{} M{n} M{n}\n", n + 1));
+    let growing_macros = each(depth, |n| format!("#define M{} M{n} + M{n}\n", n + 1));
+    let cyclic_macros = each(count, |n| format!("#define M{n} M{} + 1\n", (n + 1) % count));
     vec![
-        ("empty_macros", format!("#define M0\n{doubled}{}", in_loop(&format!("b(i) = a(i) M{few}")))),
-        ("growing_macros", format!("#define M0 a(i)\n{growing}{}", in_loop(&format!("b(i) = M{few}")))),
-        ("ring_of_macros", format!("{ring}{}", in_loop("b(i) = a(i) + M0"))),
+        ("empty_macros", format!("#define M0\n{doubled}{}", in_loop(&format!("b(i) = a(i) M{depth}")))),
+        ("growing_macros", format!("#define M0 a(i)\n{growing_macros}{}", in_loop(&format!("b(i) = M{depth}")))),
+        ("ring_of_macros", format!("{cyclic_macros}{}", in_loop("b(i) = a(i) + M0"))),
         (
             "nested_macro_calls",
             format!("#define G(x) x x\n{}", in_loop(&format!("b(i) = {}", nested(count, "G(", "a", ")")))),

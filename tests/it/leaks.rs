@@ -20,8 +20,8 @@ fn repository(source: &str, links: &[(&str, &str)]) -> Folder {
 }
 
 fn printed(folder: &Folder, arguments: &[&str]) -> String {
-    let ran = folder.run_in("clone", arguments);
-    ran.output + &ran.notes
+    let outcome = folder.run_in("clone", arguments);
+    outcome.output + &outcome.notes
 }
 
 #[test]

@@ -16,8 +16,8 @@ fn overruns(array: &str, count: usize) -> String {
 
 /// Returns the code, the line and the severity of each finding, as `A004:3 error`.
 fn findings(folder: &Folder, options: &[&str]) -> Vec<String> {
-    let ran = folder.run(&[&["lint", "--format", "json"], options].concat());
-    let document: Value = serde_json::from_str(&ran.output).unwrap_or_else(|_| panic!("{}", ran.notes));
+    let outcome = folder.run(&[&["lint", "--format", "json"], options].concat());
+    let document: Value = serde_json::from_str(&outcome.output).unwrap_or_else(|_| panic!("{}", outcome.notes));
     let describe = |finding: &Value| {
         let text = |key: &str| finding[key].as_str().unwrap();
         format!("{}:{} {}", text("code"), finding["span"]["start"]["line"], text("severity"))
@@ -29,9 +29,9 @@ const ALL_FAMILIES: &str = include_str!("../fixtures/marked/lint/all_families.f9
 
 #[test]
 fn a_clean_project_needs_no_arguments() {
-    let ran = Folder::with(&[("src/a.f90", KERNEL)]).run(&["lint"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert_eq!(ran.notes, "1 file, 7 lines; 100 % analysed\n0 errors, 0 warnings\n");
+    let outcome = Folder::with(&[("src/a.f90", KERNEL)]).run(&["lint"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert_eq!(outcome.notes, "1 file, 7 lines; 100 % analysed\n0 errors, 0 warnings\n");
 }
 
 #[test]
@@ -65,11 +65,16 @@ fn calls_are_followed_into_other_files() {
 fn notes_need_pedantic_except_in_json() {
     let text = subroutine(&overruns("a", 1));
     let folder = Folder::with(&[("a.f90", &text), ("camfort.toml", "rules.A004 = \"note\"\n")]);
-    let ran = folder.run(&["lint"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert!(ran.notes.ends_with("0 errors, 0 warnings, 1 note (--pedantic shows notes)\n"), "{}", ran.notes);
-    let ran = folder.run(&["lint", "--pedantic"]);
-    assert!(ran.output.starts_with("note[A004]") && ran.notes.ends_with("1 note\n"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["lint"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert!(outcome.notes.ends_with("0 errors, 0 warnings, 1 note (--pedantic shows notes)\n"), "{}", outcome.notes);
+    let outcome = folder.run(&["lint", "--pedantic"]);
+    assert!(
+        outcome.output.starts_with("note[A004]") && outcome.notes.ends_with("1 note\n"),
+        "{}{}",
+        outcome.output,
+        outcome.notes
+    );
     for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit"] {
         let has_note = |arguments: &[&str]| folder.run(arguments).output.contains("subscript 1 is 4");
         assert_eq!(has_note(&["lint", "--format", format]), format.starts_with("json"), "{format}");
@@ -82,9 +87,9 @@ fn a_missing_module_is_one_note() {
     let uses = |name: &str| format!("subroutine {name}\n{}  use ice\nend\n", "  use ocean\n".repeat(30));
     let folder = Folder::with(&[("a.f90", &uses("a")), ("b.f90", &uses("b"))]);
     for format in ["full", "concise", "github"] {
-        let ran = folder.run(&["lint", "-v", "--format", format]);
-        assert_eq!(ran.output.matches("F004").count(), 2, "{}", ran.output);
-        assert!(ran.notes.ends_with(" 2 notes\n"), "{}", ran.notes);
+        let outcome = folder.run(&["lint", "-v", "--format", format]);
+        assert_eq!(outcome.output.matches("F004").count(), 2, "{}", outcome.output);
+        assert!(outcome.notes.ends_with(" 2 notes\n"), "{}", outcome.notes);
     }
 }
 
@@ -93,10 +98,10 @@ fn gaps_are_summarised_in_the_closing_line() {
     let text = "subroutine s\n  use ocean\n  use ice\n  include 'grid.inc'\n#if 0\n  x = 1\n  y = 2\n#endif\n  \
         x = = 3\nend\n";
     let folder = Folder::with(&[("a.F90", text), ("b.f90", "subroutine t\n  use ocean\nend\n")]);
-    let ran = folder.run(&["lint", "--pedantic", "--error-on-warning"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
+    let outcome = folder.run(&["lint", "--pedantic", "--error-on-warning"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
     assert_eq!(
-        ran.notes,
+        outcome.notes,
         "2 files, 13 lines; 76 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
          parsed; 2 modules are missing; 1 include file is missing); -v shows the details
 not checked without 'ice', 'ocean': bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
@@ -105,9 +110,9 @@ not checked without 'grid.inc': undefined values (U) in the including procedures
   help: name the directory of each include file with -I, and build generated files first
 0 errors, 0 warnings\n"
     );
-    let listed = folder.run(&["lint", "-v"]).output;
+    let verbose_output = folder.run(&["lint", "-v"]).output;
     for expected in ["note[F004]: Module 'ocean'", "note[F004]: Module 'ice'", "note[F003]", "note[F001]"] {
-        assert!(listed.contains(expected), "{expected}: {listed}");
+        assert!(verbose_output.contains(expected), "{expected}: {verbose_output}");
     }
     assert_eq!(folder.run(&["lint", "--format", "github"]).output, "");
     assert_eq!(findings(&folder, &["b.f90"]), ["F004:2 note"]);
@@ -121,11 +126,15 @@ fn more_than_five_findings_about_one_array_are_merged() {
     let folder = Folder::with(&[("a.f90", &text)]);
     let lines = [3, 9, 10, 11, 12, 13].map(|line| format!("A004:{line} error"));
     assert_eq!(findings(&folder, &[]), lines);
-    let shown = folder.run(&["lint"]).output;
-    assert!(shown.contains("note: This occurs 5 more times, in lines 4, 5, 6, 7, 8\n"), "{shown}");
+    let output = folder.run(&["lint"]).output;
+    assert!(output.contains("note: This occurs 5 more times, in lines 4, 5, 6, 7, 8\n"), "{output}");
     let document: Value = serde_json::from_str(&folder.run(&["lint", "--format", "json"]).output).unwrap();
-    let blamed = document["findings"][0]["related"].as_array().unwrap().iter().filter(|one| one["toBlame"] == true);
-    assert_eq!(blamed.map(|one| one["span"]["start"]["line"].clone()).collect::<Vec<_>>(), [3, 4, 5, 6, 7, 8]);
+    let blamed_records =
+        document["findings"][0]["related"].as_array().unwrap().iter().filter(|record| record["toBlame"] == true);
+    assert_eq!(
+        blamed_records.map(|record| record["span"]["start"]["line"].clone()).collect::<Vec<_>>(),
+        [3, 4, 5, 6, 7, 8]
+    );
 }
 
 #[test]
@@ -158,9 +167,9 @@ fn code_is_fixed_on_request_and_stays_within_column_72() {
     let folder = Folder::with(&[("short.f", &short), ("long.f", &long)]);
     folder.run(&["lint", "--fix"]);
     assert_eq!(folder.text("short.f"), short);
-    let ran = folder.run(&["lint", "--fix", "--fix-code"]);
-    assert_eq!(folder.text("short.f"), short.replace("*a(i)", "*a(i-1)"), "{}{}", ran.output, ran.notes);
-    assert_eq!((ran.status, folder.text("long.f")), (1, long));
+    let outcome = folder.run(&["lint", "--fix", "--fix-code"]);
+    assert_eq!(folder.text("short.f"), short.replace("*a(i)", "*a(i-1)"), "{}{}", outcome.output, outcome.notes);
+    assert_eq!((outcome.status, folder.text("long.f")), (1, long));
 }
 
 #[cfg(unix)]
@@ -168,9 +177,9 @@ fn code_is_fixed_on_request_and_stays_within_column_72() {
 fn a_link_into_a_missing_submodule_does_not_fail_the_run() {
     let folder = Folder::with(&[("a.f90", KERNEL)]);
     std::os::unix::fs::symlink("submodule/b.f90", folder.path("b.f90")).unwrap();
-    let ran = folder.run(&["lint"]);
-    assert_eq!((ran.status, ran.output.as_str()), (0, ""));
-    assert!(ran.notes.starts_with("warning: skipped 1 symbolic link to missing files"), "{}", ran.notes);
+    let outcome = folder.run(&["lint"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert!(outcome.notes.starts_with("warning: skipped 1 symbolic link to missing files"), "{}", outcome.notes);
     assert!(folder.run(&["lint", "-v"]).notes.contains("'./b.f90' is skipped: a symbolic link to a missing file"));
     assert_eq!(folder.run(&["lint", "b.f90"]).status, 2);
 }
@@ -227,10 +236,10 @@ fn a_replacement_is_shown_exported_and_applied() {
     let change = &json("sarif")["runs"][0]["results"][0]["fixes"][0]["artifactChanges"][0]["replacements"][0];
     assert_eq!(change["insertedContent"]["text"], "h(i,j-1)");
     assert_eq!(change["deletedRegion"]["startColumn"], 19);
-    let as_note = ["lint", "--fix", "--fix-code", "--config", "rules.T001=\"note\""];
-    folder.run(&as_note);
+    let note_arguments = ["lint", "--fix", "--fix-code", "--config", "rules.T001=\"note\""];
+    folder.run(&note_arguments);
     assert_eq!(folder.text("a.f90"), TWIN_SLIP);
-    folder.run(&[&as_note[..], &["--pedantic"]].concat());
+    folder.run(&[&note_arguments[..], &["--pedantic"]].concat());
     assert_eq!(folder.text("a.f90"), TWIN_SLIP.replace("  (h(i,j) + h(i-1,j))", "  (h(i,j) + h(i,j-1))"));
 }
 
@@ -259,20 +268,23 @@ fn the_page_aligns_twins_and_draws_both_stencils() {
 
 #[test]
 fn a_file_gets_the_same_findings_alone_as_in_its_project() {
-    let put = "subroutine put(x, k)\nreal :: x(3)\nx(k) = 0\nend subroutine\n";
-    for (callee, uses) in [(put.to_owned(), ""), (format!("module m\ncontains\n{put}end\n"), "use m\n")] {
+    let callee_source = "subroutine put(x, k)\nreal :: x(3)\nx(k) = 0\nend subroutine\n";
+    for (callee, uses) in
+        [(callee_source.to_owned(), ""), (format!("module m\ncontains\n{callee_source}end\n"), "use m\n")]
+    {
         let main = format!("program p\n{uses}real :: y(3)\ncall put(y, 4)\nend\n");
         let folder = Folder::with(&[("camfort.toml", ""), ("lib/put.f90", &callee), ("p.f90", &main)]);
-        let [whole, alone] = [".", "p.f90"].map(|path| folder.run(&["lint", "--format", "concise", path]).output);
-        assert!(alone.contains("lib/put.f90"), "{alone}");
-        assert_eq!(whole.replace("./", ""), alone);
+        let [project_output, file_output] =
+            [".", "p.f90"].map(|path| folder.run(&["lint", "--format", "concise", path]).output);
+        assert!(file_output.contains("lib/put.f90"), "{file_output}");
+        assert_eq!(project_output.replace("./", ""), file_output);
     }
 }
 
 #[test]
 fn a_file_may_begin_inside_a_construct() {
     for first in ["case (1)", "case default", "else", "else if (l) then", "type is (real)", "rank (1)", "elsewhere"] {
-        let ran = Folder::with(&[("a.f90", &format!("{first}\nx = 1.0\n"))]).run(&["lint"]);
-        assert!(ran.status < 2 && !ran.notes.contains("internal error"), "{first}: {}", ran.notes);
+        let outcome = Folder::with(&[("a.f90", &format!("{first}\nx = 1.0\n"))]).run(&["lint"]);
+        assert!(outcome.status < 2 && !outcome.notes.contains("internal error"), "{first}: {}", outcome.notes);
     }
 }

@@ -5,8 +5,8 @@ use crate::common::{Folder, KERNEL};
 /// Returns the exit status and the standard error of `infer --report` on a text.
 fn logged(text: &str, level: &str) -> (Option<i32>, String) {
     let folder = Folder::with(&[("a.f90", text)]);
-    let ran = folder.command(&["infer", "--report", "a.f90"]).env("CAMFORT_LOG", level).output().unwrap();
-    (ran.status.code(), String::from_utf8(ran.stderr).unwrap())
+    let outcome = folder.command(&["infer", "--report", "a.f90"]).env("CAMFORT_LOG", level).output().unwrap();
+    (outcome.status.code(), String::from_utf8(outcome.stderr).unwrap())
 }
 
 #[test]
@@ -22,8 +22,8 @@ fn info_shows_the_time_of_each_phase() {
 #[test]
 fn debug_names_the_file_and_the_limit_that_was_reached() {
     let constant = format!("  integer, parameter :: deep = {}1{}\n", "abs(".repeat(70), ")".repeat(70));
-    let deep = KERNEL.replace("  real ::", &format!("{constant}  real ::"));
-    let log = logged(&deep, "debug").1;
+    let nested_source = KERNEL.replace("  real ::", &format!("{constant}  real ::"));
+    let log = logged(&nested_source, "debug").1;
     assert!(log.lines().any(|line| line.contains("a.f90") && line.contains("constant::DEPTH_LIMIT = 64")), "{log}");
     assert!(!logged(KERNEL, "debug").1.contains("limit reached"));
 }

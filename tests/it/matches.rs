@@ -33,48 +33,49 @@ fn is_sign(token: &TokenTree, sign: char) -> bool {
 /// Returns the pattern of each arm of a match, with its guard.
 fn patterns(arms: TokenStream) -> Vec<Vec<String>> {
     let tokens: Vec<TokenTree> = arms.into_iter().collect();
-    let (mut found, mut rest) = (Vec::new(), tokens.as_slice());
+    let (mut arm_patterns, mut rest) = (Vec::new(), tokens.as_slice());
     while let Some(arrow) = rest.windows(2).position(|pair| is_sign(&pair[0], '=') && is_sign(&pair[1], '>')) {
-        found.push(rest[..arrow].iter().filter(|token| !is_sign(token, ',')).map(TokenTree::to_string).collect());
+        arm_patterns
+            .push(rest[..arrow].iter().filter(|token| !is_sign(token, ',')).map(TokenTree::to_string).collect());
         let body = &rest[arrow + 2..];
         let end = if is_block(&body[0]) { Some(0) } else { body.iter().position(|token| is_sign(token, ',')) };
         rest = end.map_or(&[], |end| &body[end + 1..]);
     }
-    found
+    arm_patterns
 }
 
 /// Returns whether the arms of a match distinguish kinds of the syntax tree, and end with a catch-all.
 fn is_open(arms: TokenStream) -> bool {
     let patterns = patterns(arms);
-    let is_of_tree = |pattern: &&Vec<String>| {
+    let names_tree_kind = |pattern: &&Vec<String>| {
         pattern.iter().take_while(|word| *word != "if").any(|word| word == "StatementKind" || word == "ExpressionKind")
     };
-    patterns.iter().filter(is_of_tree).count() > 1 && patterns.last().is_some_and(|pattern| pattern.len() == 1)
+    patterns.iter().filter(names_tree_kind).count() > 1 && patterns.last().is_some_and(|pattern| pattern.len() == 1)
 }
 
 /// Returns the names of the functions that have such a match and are not exempt.
 fn open_matches(code: TokenStream, mut function: String) -> Vec<String> {
     let tokens: Vec<TokenTree> = code.into_iter().collect();
-    let (mut found, mut is_exempt, mut is_match) = (Vec::new(), false, false);
-    for (at, token) in tokens.iter().enumerate() {
+    let (mut functions, mut is_exempt, mut is_match) = (Vec::new(), false, false);
+    for (index, token) in tokens.iter().enumerate() {
         match token {
-            TokenTree::Ident(word) if word == "fn" => function = tokens[at + 1].to_string(),
+            TokenTree::Ident(word) if word == "fn" => function = tokens[index + 1].to_string(),
             TokenTree::Ident(word) if word == "match" => is_match = true,
-            TokenTree::Group(group) if at > 0 && is_sign(&tokens[at - 1], '#') => {
+            TokenTree::Group(group) if index > 0 && is_sign(&tokens[index - 1], '#') => {
                 is_exempt |= group.to_string().contains("wildcard_enum_match_arm");
             }
             TokenTree::Group(group) => {
                 let is_arms = is_block(token) && std::mem::take(&mut is_match);
                 if !is_exempt {
-                    found.extend((is_arms && is_open(group.stream())).then(|| function.clone()));
-                    found.extend(open_matches(group.stream(), function.clone()));
+                    functions.extend((is_arms && is_open(group.stream())).then(|| function.clone()));
+                    functions.extend(open_matches(group.stream(), function.clone()));
                 }
                 is_exempt &= !is_block(token);
             }
             _ => {}
         }
     }
-    found
+    functions
 }
 
 #[test]

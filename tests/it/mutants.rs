@@ -74,51 +74,56 @@ impl Subject<'_> {
 
     /// Returns whether a reference is on one line, and does not come from a macro or an include.
     fn is_plain(&self, span: Span) -> bool {
-        let is_here = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
-        is_here && !self.text(span).contains('&') && self.text(span).contains('(')
+        let is_in_root_file = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
+        is_in_root_file && !self.text(span).contains('&') && self.text(span).contains('(')
     }
 
     /// All slips in the reads of a computation, and on its left side.
     fn mutants(&self, computation: &Computation) -> Vec<Mutant> {
-        let mut found = Vec::new();
+        let mut mutants = Vec::new();
         let reads = || computation.arrays.iter().flatten().flat_map(|access| &access.classified);
         let axes: BTreeSet<Axis> = reads()
             .flat_map(|read| &read.coordinates)
-            .filter_map(|one| if let Coordinate::Relative(axis, _) = one { Some(*axis) } else { None })
+            .filter_map(|coordinate| if let Coordinate::Relative(axis, _) = coordinate { Some(*axis) } else { None })
             .chain(computation.left.axes.keys().copied())
             .collect();
         for access in computation.arrays.iter().flatten() {
-            let names = computation.arrays.iter().flatten().filter(|other| {
-                other.array != access.array && other.usual.len() == access.usual.len() && !other.spelling.contains('%')
+            let names = computation.arrays.iter().flatten().filter(|other_access| {
+                other_access.array != access.array
+                    && other_access.usual.len() == access.usual.len()
+                    && !other_access.spelling.contains('%')
             });
-            let names: Vec<&str> = names.map(|other| other.spelling.as_str()).collect();
+            let names: Vec<&str> = names.map(|other_access| other_access.spelling.as_str()).collect();
             for read in access.classified.iter().filter(|read| read.ordinal == 0 && self.is_plain(read.span)) {
-                found.extend(self.of_read(read, &axes));
+                mutants.extend(self.of_read(read, &axes));
                 let name = Span::new(read.span.start, read.span.start + access.spelling.len() as u32);
                 if self.text(name) == access.spelling.to_ascii_lowercase() {
-                    found.extend(names.iter().map(|other| (Slip::ArrayName, vec![(name, (*other).to_owned())])));
+                    mutants.extend(
+                        names.iter().map(|other_name| (Slip::ArrayName, vec![(name, (*other_name).to_owned())])),
+                    );
                 }
             }
         }
-        if let Some(written) = &computation.left.written
-            && self.is_plain(written.span)
-            && !found.is_empty()
+        if let Some(target) = &computation.left.written
+            && self.is_plain(target.span)
+            && !mutants.is_empty()
         {
-            for (subscript, axis) in written.subscripts.iter().zip(&computation.left.subscripts) {
-                for by in [-1, 1] {
-                    let text = axis.and_then(|axis| self.over(axis, subscript.constant + by));
-                    found.extend(text.map(|text| (Slip::LeftSide, vec![(subscript.span, text)])));
+            for (subscript, axis) in target.subscripts.iter().zip(&computation.left.subscripts) {
+                for offset in [-1, 1] {
+                    let text = axis.and_then(|axis| self.over(axis, subscript.constant + offset));
+                    mutants.extend(text.map(|text| (Slip::LeftSide, vec![(subscript.span, text)])));
                 }
             }
         }
-        found
+        mutants
     }
 
     fn of_read(&self, read: &ClassifiedRead, axes: &BTreeSet<Axis>) -> Vec<Mutant> {
-        let mut found = Vec::new();
-        for (dimension, (written, coordinate)) in read.subscripts.iter().zip(&read.coordinates).enumerate() {
-            let WrittenSubscript { span, constant, .. } = *written;
-            let mut add = |slip, text: Option<String>| found.extend(text.map(|text| (slip, vec![(span, text)])));
+        let mut mutants = Vec::new();
+        for (dimension, (subscript, coordinate)) in read.subscripts.iter().zip(&read.coordinates).enumerate() {
+            let WrittenSubscript { span, constant, .. } = *subscript;
+            let mut add =
+                |mutation, text: Option<String>| mutants.extend(text.map(|text| (mutation, vec![(span, text)])));
             match coordinate {
                 Coordinate::Relative(Axis::Section(_), _) => {
                     let text = self.text(span);
@@ -135,25 +140,25 @@ impl Subject<'_> {
                         add(Slip::Offset, self.over(*axis, -constant));
                         add(Slip::DroppedOffset, self.over(*axis, 0));
                     }
-                    for other in axes.iter().filter(|other| *other != axis) {
-                        add(Slip::Variable, self.over(*other, constant));
+                    for other_axis in axes.iter().filter(|other_axis| *other_axis != axis) {
+                        add(Slip::Variable, self.over(*other_axis, constant));
                     }
                 }
-                Coordinate::Absolute(AbsoluteIndex { place: Some(place), .. }) => {
-                    if let DecodedIndex::Fixed(value) = DecodedIndex::decode(*place) {
+                Coordinate::Absolute(AbsoluteIndex { place: Some(code), .. }) => {
+                    if let DecodedIndex::Fixed(value) = DecodedIndex::decode(*code) {
                         add(Slip::FixedIndex, Some((value + 1).to_string()));
                     }
                 }
                 Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
             }
-            for other in read.subscripts[..dimension].iter().map(|other| other.span) {
-                let (one, two) = (self.text(other), self.text(span));
-                if one != two {
-                    found.push((Slip::Swap, vec![(other, two), (span, one)]));
+            for earlier_span in read.subscripts[..dimension].iter().map(|earlier_subscript| earlier_subscript.span) {
+                let (earlier_text, two) = (self.text(earlier_span), self.text(span));
+                if earlier_text != two {
+                    mutants.push((Slip::Swap, vec![(earlier_span, two), (span, earlier_text)]));
                 }
             }
         }
-        found
+        mutants
     }
 }
 
@@ -229,13 +234,13 @@ fn is_told(finding: &Finding) -> bool {
 fn try_file(
     project: &Project,
     path: &Path,
-    every: usize,
+    sampling_interval: usize,
     turn: &mut BTreeMap<Slip, usize>,
     shares: &mut BTreeMap<(Slip, bool), Shares>,
 ) {
-    let Ok(bare) = std::fs::read(path) else { return };
-    let inferred = analyse::<Infer>(&project.view(path, bare.as_slice()), InferOptions::default());
-    let bytes = edit::apply(&bare, &inferred.insertions);
+    let Ok(unspecified_source) = std::fs::read(path) else { return };
+    let inferred = analyse::<Infer>(&project.view(path, unspecified_source.as_slice()), InferOptions::default());
+    let bytes = edit::apply(&unspecified_source, &inferred.insertions);
     // Findings in the unchanged file would hide the finding for a slip.
     if check_of(project, path, &bytes).iter().any(is_told) {
         return;
@@ -244,40 +249,46 @@ fn try_file(
     let (tree, resolved) = (view.tree(), view.names());
     // Classified reads are kept only if some statement is requested. The first statement is not an assignment, so
     // requesting it adds nothing.
-    let wanted = BTreeSet::from([StatementId::default()]);
-    let found = computations::computations(tree, resolved, false, &wanted, &computations::NoLibrary);
+    let requested_statements = BTreeSet::from([StatementId::default()]);
+    let array_computations =
+        computations::computations(tree, resolved, false, &requested_statements, &computations::NoLibrary);
     let subject = Subject { tree, resolved, bytes: &bytes };
     let original = compact(&bytes);
-    let roots = found.iter().filter(|one| one.is_root);
-    for (root, (slip, edits)) in roots.flat_map(|root| subject.mutants(root).into_iter().map(move |one| (root, one))) {
-        let turn = turn.entry(slip).or_default();
+    let roots = array_computations.iter().filter(|computation| computation.is_root);
+    for (root, (mutation, edits)) in
+        roots.flat_map(|root| subject.mutants(root).into_iter().map(move |mutant| (root, mutant)))
+    {
+        let turn = turn.entry(mutation).or_default();
         *turn += 1;
-        if !turn.is_multiple_of(every) || !is_asked(slip) {
+        if !turn.is_multiple_of(sampling_interval) || !is_asked(mutation) {
             continue;
         }
         let text = mutated(&bytes, &edits);
         let findings = check_of(project, path, &text);
-        let mut told = findings.iter().filter(|finding| is_told(finding));
-        let is_caught = told.clone().next().is_some();
-        let hints = told.find(|finding| !finding.suggestions.is_empty()).map(|finding| finding.suggestions.as_slice());
+        let mut reported_findings = findings.iter().filter(|finding| is_told(finding));
+        let is_caught = reported_findings.clone().next().is_some();
+        let hints = reported_findings
+            .find(|finding| !finding.suggestions.is_empty())
+            .map(|finding| finding.suggestions.as_slice());
         let right = hints.and_then(|hints| hints.iter().position(|hint| with_hint(&text, hint) == original));
         // Inference without the existing specifications shows which elements the code now reads.
-        let now = analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
-        let is_absorbed = edit::apply(&without_specifications(&text), &now.insertions) == text;
-        let of_slip = shares.entry((slip, root.left.kind == ComputationKind::Access)).or_default();
-        of_slip.tried += 1;
-        of_slip.absorbed += usize::from(is_absorbed);
-        of_slip.caught += usize::from(is_caught);
-        of_slip.restored += usize::from(right == Some(0));
-        of_slip.offered += usize::from(right.is_some());
-        of_slip.misled += usize::from(hints.is_some() && right.is_none());
+        let new_inference =
+            analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
+        let is_absorbed = edit::apply(&without_specifications(&text), &new_inference.insertions) == text;
+        let counts = shares.entry((mutation, root.left.kind == ComputationKind::Access)).or_default();
+        counts.tried += 1;
+        counts.absorbed += usize::from(is_absorbed);
+        counts.caught += usize::from(is_caught);
+        counts.restored += usize::from(right == Some(0));
+        counts.offered += usize::from(right.is_some());
+        counts.misled += usize::from(hints.is_some() && right.is_none());
         if std::env::var_os("CAMFORT_SHOW").is_some() && right != Some(0) {
-            show(&view.texts().clone(), slip, &edits, &subject, &findings);
+            show(&view.texts().clone(), mutation, &edits, &subject, &findings);
         }
     }
 }
 
-fn show(texts: &SourceTexts, slip: Slip, edits: &[(Span, String)], subject: &Subject<'_>, findings: &[Finding]) {
+fn show(texts: &SourceTexts, mutation: Slip, edits: &[(Span, String)], subject: &Subject<'_>, findings: &[Finding]) {
     let (path, start, _) = texts.locate(edits[0].0);
     let line =
         String::from_utf8_lossy(subject.bytes).lines().nth(start.line as usize - 1).unwrap_or_default().to_owned();
@@ -285,10 +296,10 @@ fn show(texts: &SourceTexts, slip: Slip, edits: &[(Span, String)], subject: &Sub
     let hints: Vec<&str> =
         findings.iter().flat_map(|finding| &finding.suggestions).map(|hint| hint.replacement.as_str()).collect();
     println!(
-        "{}:{} {slip:?} {:?}: {codes:?} {hints:?} of {}",
+        "{}:{} {mutation:?} {:?}: {codes:?} {hints:?} of {}",
         path.display(),
         start.line,
-        edits.last().map(|one| &one.1),
+        edits.last().map(|edit| &edit.1),
         line.trim()
     );
 }
@@ -296,40 +307,58 @@ fn show(texts: &SourceTexts, slip: Slip, edits: &[(Span, String)], subject: &Sub
 #[test]
 fn slips_are_caught_and_hints_undo_them() {
     let folder = std::env::var_os("CAMFORT_MUTANTS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
-    let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(23);
+    let sampling_interval = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(23);
     let (mut turn, mut shares) = (BTreeMap::new(), BTreeMap::new());
     let files = round_inputs(fortran_files(&folder));
     let project = Project::load(&files, SourceOptions::default());
     for path in &files {
-        try_file(&project, path, every, &mut turn, &mut shares);
+        try_file(&project, path, sampling_interval, &mut turn, &mut shares);
     }
     println!("| slip | in | tried | absorbed | caught | first hint restores | one hint restores | hints mislead |");
     println!("|---|---|---|---|---|---|---|---|");
-    let percent = |count: usize, of: usize| 100.0 * count as f64 / of.max(1) as f64;
-    for (&(slip, is_access), &Shares { tried, absorbed, caught, restored, offered, misled }) in &shares {
-        let cells =
-            [absorbed, caught, restored, offered, misled].map(|count| format!("{:.1} %", percent(count, tried)));
+    let percent = |count: usize, total: usize| 100.0 * count as f64 / total.max(1) as f64;
+    for (
+        &(mutation, is_access),
+        &Shares { tried: tried_count, absorbed, caught: caught_count, restored, offered, misled },
+    ) in &shares
+    {
+        let cells = [absorbed, caught_count, restored, offered, misled]
+            .map(|count| format!("{:.1} %", percent(count, tried_count)));
         let kind = if is_access { "access" } else { "stencil" };
-        println!("| {slip:?} | {kind} | {tried} | {} |", cells.join(" | "));
+        println!("| {mutation:?} | {kind} | {tried_count} | {} |", cells.join(" | "));
     }
-    let of = |slip: Slip| {
-        let [one, other] = [false, true].map(|is_access| shares.get(&(slip, is_access)).copied().unwrap_or_default());
-        one.plus(other)
+    let totals_for = |mutation: Slip| {
+        let [stencil_counts, access_counts] =
+            [false, true].map(|is_access| shares.get(&(mutation, is_access)).copied().unwrap_or_default());
+        stencil_counts.plus(access_counts)
     };
     // If an element is read twice, a slip in one of the reads may go unnoticed.
     for slip in [Slip::Offset, Slip::Variable, Slip::Swap] {
-        assert_eq!(of(slip).caught + of(slip).absorbed, of(slip).tried, "{slip:?}: {:?}", of(slip));
+        assert_eq!(
+            totals_for(slip).caught + totals_for(slip).absorbed,
+            totals_for(slip).tried,
+            "{slip:?}: {:?}",
+            totals_for(slip)
+        );
     }
-    let offsets = of(Slip::Offset);
+    let offsets = totals_for(Slip::Offset);
     assert!(offsets.tried as u64 >= round_size(20), "{offsets:?}");
     if !IS_LONG_ROUND {
         return;
     }
     assert!(percent(offsets.offered, offsets.caught) >= 90.0, "{offsets:?}");
-    let left = of(Slip::LeftSide);
+    let left = totals_for(Slip::LeftSide);
     assert!(percent(left.restored, left.tried) >= 80.0, "{left:?}");
-    for slip in [Slip::Variable, Slip::Swap] {
-        assert!(percent(of(slip).caught, of(slip).tried) >= 90.0, "{slip:?}: {:?}", of(slip));
-        assert!(percent(of(slip).offered, of(slip).tried) >= 85.0, "{slip:?}: {:?}", of(slip));
+    for mutation in [Slip::Variable, Slip::Swap] {
+        assert!(
+            percent(totals_for(mutation).caught, totals_for(mutation).tried) >= 90.0,
+            "{mutation:?}: {:?}",
+            totals_for(mutation)
+        );
+        assert!(
+            percent(totals_for(mutation).offered, totals_for(mutation).tried) >= 85.0,
+            "{mutation:?}: {:?}",
+            totals_for(mutation)
+        );
     }
 }

@@ -33,33 +33,38 @@ fn procedure(body: &str) -> String {
 
 #[test]
 fn each_slip_is_caught_and_a_hint_undoes_it() {
-    let mut slips = 0;
+    let mut mutation_count = 0;
     for path in fortran_files(&root().join("tests/fixtures/origins")) {
         let text = annotated(&std::fs::read_to_string(path).unwrap());
         let lines: Vec<&str> = text.lines().map(str::trim).collect();
-        let most = lines.iter().find_map(|line| line.strip_prefix("!comments at most ")).unwrap();
-        assert!(text.matches("!= ").count() <= most.parse::<usize>().unwrap(), "{text}");
+        let max_comments = lines.iter().find_map(|line| line.strip_prefix("!comments at most ")).unwrap();
+        assert!(text.matches("!= ").count() <= max_comments.parse::<usize>().unwrap(), "{text}");
         for (number, line) in lines.iter().enumerate() {
-            let Some((old, new)) = line.strip_prefix("!slip ").and_then(|slip| slip.split_once(" => ")) else {
+            let Some((old, new)) = line.strip_prefix("!slip ").and_then(|mutation| mutation.split_once(" => ")) else {
                 continue;
             };
-            let at = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
-            let edited = [lines[..at].join("\n"), lines[at].replacen(old, new, 1), lines[at + 1..].join("\n")];
+            let line_index =
+                lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
+            let edited = [
+                lines[..line_index].join("\n"),
+                lines[line_index].replacen(old, new, 1),
+                lines[line_index + 1..].join("\n"),
+            ];
             let checked = run(&edited.join("\n"), &["check"]);
             assert!(
                 checked.status == 1 && checked.output.contains(&format!("changed to '{old}'")),
                 "{}",
                 checked.output
             );
-            slips += 1;
+            mutation_count += 1;
         }
     }
-    assert_eq!(slips, 14);
+    assert_eq!(mutation_count, 14);
 }
 
 #[test]
 fn a_slip_next_to_an_origin_is_explained() {
-    for (body, right, wrong, expected) in [
+    for (body, right, faulty_text, expected) in [
         ("d(m,j) = c(j)*f(m-1,j)", "c(j)*", "c(m)*", "dimension 1 runs over 'm', as dimension 1 of the left side"),
         ("d(m,j) = f(m,j) - f(m-1,j)", "m-1,j", "m-2,j", "offset (-1, 0), that is 'f(m-1,j)'"),
         ("d(1,j) = f(2,j) - f(m-1,j)", "m-1,j", "m-2,j", "(fixed index 'm-1', 0), that is 'f(m-1,j)'"),
@@ -68,7 +73,7 @@ fn a_slip_next_to_an_origin_is_explained() {
         ("x = f(k+1,l) - f(k,l)", "f(k,l)", "f(l,k)", "changed to 'f(k,l)'"),
         ("i = list(j)\nd(i,j) = f(i+1,j)", "i+1", "i", "changed to 'f(i+1,j)'"),
     ] {
-        let output = run(&annotated(&procedure(body)).replace(right, wrong), &["check"]).output;
+        let output = run(&annotated(&procedure(body)).replace(right, faulty_text), &["check"]).output;
         assert!(output.contains(expected), "{body}: {output}");
     }
 }
@@ -91,8 +96,8 @@ fn a_specification_chooses_its_origins() {
 
 #[test]
 fn a_wrong_specification_is_replaced_by_the_one_that_infer_writes() {
-    let wrong = procedure("!= stencil readOnce, forward(depth=1, dim=2) :: f\nd(m,j) = f(m-1,j)");
-    let folder = Folder::with(&[("a.f90", &wrong)]);
+    let faulty_source = procedure("!= stencil readOnce, forward(depth=1, dim=2) :: f\nd(m,j) = f(m-1,j)");
+    let folder = Folder::with(&[("a.f90", &faulty_source)]);
     folder.run(&["check", "--fix", "--fix-specs"]);
     assert_eq!(folder.text("a.f90"), annotated(&procedure("d(m,j) = f(m-1,j)")));
 }
@@ -101,8 +106,10 @@ fn a_wrong_specification_is_replaced_by_the_one_that_infer_writes() {
 fn a_pointwise_statement_is_annotated_only_on_request() {
     let text = procedure("c(j) = c(j) - c(1)");
     assert_eq!(annotated(&text), text);
-    let plain = run(&text, &["infer", "--report", "--why"]);
-    assert!(plain.output.contains("left alone") && plain.notes.contains("1 pointwise computation left alone"));
+    let default_run = run(&text, &["infer", "--report", "--why"]);
+    assert!(
+        default_run.output.contains("left alone") && default_run.notes.contains("1 pointwise computation left alone")
+    );
     for flag in ["--all", "--paper"] {
         assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("pointed(dim=1) :: c"));
     }
@@ -113,17 +120,24 @@ fn an_editor_shows_the_offsets_of_a_row_and_offers_a_pointwise_comment_only_on_r
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("a.f90"), procedure("d(1,j) = f(2,j) - f(m-1,j)\nc(j) = 2*c(j)"));
     let options = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
-    let found = analyse::<Assist>(&view, options).computations;
-    let reads: Vec<&str> = found[0].arrays[0].reads.iter().map(|read| read.text.as_str()).collect();
+    let computations = analyse::<Assist>(&view, options).computations;
+    let reads: Vec<&str> = computations[0].arrays[0].reads.iter().map(|read| read.text.as_str()).collect();
     assert_eq!(reads, ["(1, 0)", "(fixed index 'm-1', 0)"]);
-    let offers: Vec<_> = found.iter().map(|one| (one.insertions.len(), one.is_annotated_by_default)).collect();
+    let offers: Vec<_> = computations
+        .iter()
+        .map(|computation| (computation.insertions.len(), computation.is_annotated_by_default))
+        .collect();
     assert_eq!(offers, [(1, true), (1, false)]);
 }
 
 #[test]
 fn check_points_to_other_commands_only_if_there_is_no_specification() {
     let text = procedure("c(j) = c(j-1)");
-    let bare = run(&text, &["check"]);
-    assert!(bare.status == 0 && bare.notes.contains("camfort-rs lint") && bare.notes.contains("camfort-rs infer"));
+    let unspecified_run = run(&text, &["check"]);
+    assert!(
+        unspecified_run.status == 0
+            && unspecified_run.notes.contains("camfort-rs lint")
+            && unspecified_run.notes.contains("camfort-rs infer")
+    );
     assert!(!run(&annotated(&text), &["check"]).notes.contains("help:"));
 }

@@ -18,7 +18,7 @@ fn a_finding_names_the_iterations_and_the_remedy() {
 
 #[test]
 fn the_fix_corrects_the_directive() {
-    for (wrong, body, right) in [
+    for (faulty_directive, body, right) in [
         ("!$omp parallel do ! rows", "t = a(i); a(i) = t*t", "!$omp parallel do private(t) ! rows"),
         ("!$OMP PARALLEL DO SHARED(a, t, n)", "t = a(i); a(i) = t*t", "!$OMP PARALLEL DO SHARED(a, n) PRIVATE(t)"),
         ("!$omp parallel do", "s1 = max(a(i), s1)", "!$omp parallel do reduction(max:s1)"),
@@ -26,7 +26,7 @@ fn the_fix_corrects_the_directive() {
         ("!$omp parallel do private(u)", "a(i) = u", "!$omp parallel do shared(u)"),
         ("!$omp parallel do private(s1)", "s1 = a(i)", "!$omp parallel do lastprivate(s1)"),
     ] {
-        let folder = Folder::with(&[("a.f90", &kernel(wrong, body))]);
+        let folder = Folder::with(&[("a.f90", &kernel(faulty_directive, body))]);
         folder.run(&["lint", "--select", "P", "--fix", "--fix-code"]);
         assert_eq!(folder.text("a.f90"), kernel(right, body));
         assert_eq!(folder.run(&["lint", "--select", "P", "--pedantic"]).output, "");

@@ -116,10 +116,10 @@ impl Kernel {
 
     /// Returns each wanted iteration, as the values of `j` and perhaps `i`, with each element that it accesses and
     /// whether it writes that element.
-    fn trace(&self, m: i64, is_wanted: &dyn Fn(&[i64]) -> bool) -> Vec<(Vec<i64>, [i64; 2], bool)> {
+    fn trace(&self, m_value: i64, is_wanted: &dyn Fn(&[i64]) -> bool) -> Vec<(Vec<i64>, [i64; 2], bool)> {
         let mut trace = Vec::new();
-        for j in self.outer.values([0, 0, SIZE, m]) {
-            for values in self.inner.values([0, j, SIZE, m]).map(|i| [i, j, SIZE, m]) {
+        for j in self.outer.values([0, 0, SIZE, m_value]) {
+            for values in self.inner.values([0, j, SIZE, m_value]).map(|i| [i, j, SIZE, m_value]) {
                 let iteration = &[j, values[0]][..=usize::from(self.is_collapsed)];
                 if self.guard.value(values) < 0 || !is_wanted(iteration) {
                     continue;
@@ -133,10 +133,10 @@ impl Kernel {
     }
 
     /// Tests whether two of the iterations that pass a filter access one element, at least one of them by a write.
-    fn has_conflict(&self, m: i64, is_wanted: &dyn Fn(&[i64]) -> bool) -> bool {
-        let mut trace = self.trace(m, is_wanted);
+    fn has_conflict(&self, m_value: i64, is_wanted: &dyn Fn(&[i64]) -> bool) -> bool {
+        let mut trace = self.trace(m_value, is_wanted);
         trace.sort_by_key(|&(_, element, _)| element);
-        trace.chunk_by(|one, next| one.1 == next.1).any(|accesses| {
+        trace.chunk_by(|previous, next| previous.1 == next.1).any(|accesses| {
             let iterations: HashSet<_> = accesses.iter().map(|(iteration, ..)| iteration).collect();
             iterations.len() > 1 && accesses.iter().any(|&(.., is_write)| is_write)
         })
@@ -144,19 +144,20 @@ impl Kernel {
 
     fn finding(&self, project: &Project) -> Option<Finding> {
         let view = project.view(Path::new("kernel.f90"), self.text());
-        Parallel.check(&FileContext::new(&view)).into_iter().min_by(|one, other| one.location.cmp(&other.location))
+        Parallel.check(&FileContext::new(&view)).into_iter().min_by(|left, right| left.location.cmp(&right.location))
     }
 
     /// Checks that the two iterations which a finding names conflict.
     fn check_witness(&self, finding: &Finding, counter: &Regex) {
         let labels: Vec<&str> = finding.marks.iter().map(|mark| mark.label.as_str()).collect();
-        let value = |found: regex::Captures<'_>| {
-            found.get(1).map_or(0, |_| SIZE) + found.get(2).map_or(0, |number| number.as_str().parse().unwrap())
+        let value = |captures: regex::Captures<'_>| {
+            captures.get(1).map_or(0, |_| SIZE) + captures.get(2).map_or(0, |number| number.as_str().parse().unwrap())
         };
         let values: Vec<i64> = counter.captures_iter(&labels.join(";")).map(value).collect();
-        let named: Vec<&[i64]> = values.chunks(1 + usize::from(self.is_collapsed)).collect();
-        let is_named = |iteration: &[i64]| named.contains(&iteration);
-        let is_right = named.len() == 2 && OFFSETS.iter().all(|&m| self.has_conflict(m, &is_named));
+        let named_iterations: Vec<&[i64]> = values.chunks(1 + usize::from(self.is_collapsed)).collect();
+        let is_named = |iteration: &[i64]| named_iterations.contains(&iteration);
+        let is_right =
+            named_iterations.len() == 2 && OFFSETS.iter().all(|&m_value| self.has_conflict(m_value, &is_named));
         assert!(is_right, "{}\n{}", self.text(), finding.text());
     }
 }

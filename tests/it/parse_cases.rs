@@ -56,8 +56,8 @@ fn faults(name: &str, case: &Case) -> Vec<String> {
     codes.sort_unstable();
     codes.dedup();
     if codes != case.findings {
-        let found: Vec<String> = result.findings.iter().map(|finding| finding.message.clone()).collect();
-        faults.push(format!("{name}: gives {codes:?} instead of {:?}: {found:?}", case.findings));
+        let messages: Vec<String> = result.findings.iter().map(|finding| finding.message.clone()).collect();
+        faults.push(format!("{name}: gives {codes:?} instead of {:?}: {messages:?}", case.findings));
     }
     faults
 }
@@ -66,13 +66,13 @@ fn faults(name: &str, case: &Case) -> Vec<String> {
 fn every_statement_is_parsed_and_only_listed_findings_occur() {
     let table = std::fs::read_to_string(folder().join("cases.toml")).expect("the table is there");
     let cases: BTreeMap<String, Case> = toml::from_str(&table).expect("the table is valid TOML");
-    let mut wrong: Vec<String> = cases.iter().flat_map(|(name, case)| faults(name, case)).collect();
+    let mut failures: Vec<String> = cases.iter().flat_map(|(name, case)| faults(name, case)).collect();
     for entry in std::fs::read_dir(folder()).expect("the folder is there").filter_map(Result::ok) {
         let name = entry.file_name().to_string_lossy().into_owned();
         if entry.path().is_file() && name != "cases.toml" && !cases.contains_key(&name) {
-            wrong.push(format!("{name}: is not in cases.toml"));
+            failures.push(format!("{name}: is not in cases.toml"));
         }
     }
     assert!(cases.len() >= 30, "only {} cases", cases.len());
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

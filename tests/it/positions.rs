@@ -16,12 +16,19 @@ fn places(files: &[(&str, &[u8])], code: &str) -> Vec<String> {
     let path = folder.path().join(files[0].0);
     let project = Project::load(std::slice::from_ref(&path), SourceOptions::default());
     let result = analyse::<Infer>(&project.view(&path, files[0].1), InferOptions::default());
-    let found = result.findings.iter().filter(|finding| finding.rule.code == code).map(|finding| {
-        let at = &finding.location;
-        let name = Path::new(&at.path).file_name().map(PathBuf::from).unwrap_or_default();
-        format!("{}:{}:{}-{}:{}", name.display(), at.start.line, at.start.column, at.end.line, at.end.column)
+    let locations = result.findings.iter().filter(|finding| finding.rule.code == code).map(|finding| {
+        let location = &finding.location;
+        let name = Path::new(&location.path).file_name().map(PathBuf::from).unwrap_or_default();
+        format!(
+            "{}:{}:{}-{}:{}",
+            name.display(),
+            location.start.line,
+            location.start.column,
+            location.end.line,
+            location.end.column
+        )
     });
-    found.collect()
+    locations.collect()
 }
 
 #[test]
@@ -65,11 +72,11 @@ fn text_out_of_a_macro_lies_where_the_macro_is_used() {
 fn text_of_an_included_file_lies_there() {
     let outer: &[u8] = b"x = 1\n  include 'part.inc'\ny = (\n";
     let inner: &[u8] = b"! a comment\n\n    z = )\n";
-    let found = places(&[("a.f90", outer), ("part.inc", inner)], "F001");
-    assert_eq!(found, ["a.f90:3:1-3:6", "part.inc:3:5-3:10"]);
+    let locations = places(&[("a.f90", outer), ("part.inc", inner)], "F001");
+    assert_eq!(locations, ["a.f90:3:1-3:6", "part.inc:3:5-3:10"]);
     let outer: &[u8] = b"call s(a, &\n#include \"part.inc\"\n  b)\nw = (\n";
-    let found = places(&[("a.F90", outer), ("part.inc", b"  c, &\n")], "F001");
-    assert_eq!(found, ["a.F90:4:1-4:6"]);
+    let locations = places(&[("a.F90", outer), ("part.inc", b"  c, &\n")], "F001");
+    assert_eq!(locations, ["a.F90:4:1-4:6"]);
     assert_eq!(places(&[("a.f90", b"x = 1\n   include 'gone.inc'\n")], "F003"), ["a.f90:2:4-2:22"]);
 }
 

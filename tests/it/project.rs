@@ -41,17 +41,17 @@ end subroutine
 
 /// Returns the specifications that a run with these arguments infers for `src/step.f90`.
 fn inferred(folder: &Folder, arguments: &[&str]) -> String {
-    let mut all = vec!["infer", "--report", "--why", "--format", "json"];
-    all.extend(arguments);
-    let document: serde_json::Value = serde_json::from_str(&folder.run(&all).output).expect("a document");
+    let mut command_line = vec!["infer", "--report", "--why", "--format", "json"];
+    command_line.extend(arguments);
+    let document: serde_json::Value = serde_json::from_str(&folder.run(&command_line).output).expect("a document");
     let is_step = |value: &&serde_json::Value| value["path"].as_str().is_some_and(|path| path.ends_with("step.f90"));
     let computations = document["computations"].as_array().expect("a list");
-    let of_step: Vec<String> = computations
+    let descriptions: Vec<String> = computations
         .iter()
         .filter(is_step)
         .map(|computation| format!("{} {}", computation["specifications"], computation["unspecified"]))
         .collect();
-    of_step.join("\n")
+    descriptions.join("\n")
 }
 
 #[test]
@@ -59,13 +59,13 @@ fn one_file_gives_the_same_result_as_the_whole_tree() {
     for mark in ["camfort.toml", "fpm.toml", ".git/config"] {
         let folder =
             Folder::with(&[(mark, ""), ("lib/grid.f90", GRID), ("lib/sizes.f90", SIZES), ("src/step.f90", STEP)]);
-        let whole = inferred(&folder, &["."]);
-        assert!(whole.contains("f%u") && !whole.contains("undeclared"), "{whole}");
-        assert_eq!(inferred(&folder, &["src/step.f90"]), whole, "{mark}");
-        assert_eq!(inferred(&folder, &["src"]), whole, "{mark}");
-        let alone = folder.run(&["check", "src/step.f90"]);
-        assert_eq!((alone.status, alone.output.as_str()), (0, ""), "{mark}");
-        assert!(!alone.notes.contains("F004"), "{}", alone.notes);
+        let project_result = inferred(&folder, &["."]);
+        assert!(project_result.contains("f%u") && !project_result.contains("undeclared"), "{project_result}");
+        assert_eq!(inferred(&folder, &["src/step.f90"]), project_result, "{mark}");
+        assert_eq!(inferred(&folder, &["src"]), project_result, "{mark}");
+        let single_file_run = folder.run(&["check", "src/step.f90"]);
+        assert_eq!((single_file_run.status, single_file_run.output.as_str()), (0, ""), "{mark}");
+        assert!(!single_file_run.notes.contains("F004"), "{}", single_file_run.notes);
         let from_input = folder.run_with_input(&["check", "-", "--stdin-filename", "src/step.f90"], STEP);
         assert_eq!((from_input.status, from_input.output.as_str()), (0, ""), "{mark}");
     }

@@ -27,16 +27,16 @@ fn check_marks(name: &str, paper: bool) -> BTreeSet<String> {
     let view = project.view(&path, text.as_bytes());
     let stencils = StencilOptions { paper, ..StencilOptions::default() };
     let result = analyse::<Infer>(&view, InferOptions { stencils, ..InferOptions::default() });
-    let mut found = BTreeSet::new();
+    let mut actual = BTreeSet::new();
     for computation in &result.inference.computations {
         let (_, start, _) = view.texts().locate(computation.span);
         for unspecified in &computation.unspecified {
-            found.insert((start.line, format!("{} {}", unspecified.variable, unspecified.reason.name())));
-            let (_, blamed, _) = view.texts().locate(unspecified.span);
-            assert!(blamed.line <= start.line, "{} is blamed for line {}", blamed.line, start.line);
+            actual.insert((start.line, format!("{} {}", unspecified.variable, unspecified.reason.name())));
+            let (_, cause_start, _) = view.texts().locate(unspecified.span);
+            assert!(cause_start.line <= start.line, "{} is blamed for line {}", cause_start.line, start.line);
         }
     }
-    assert_eq!(found, expected, "{name}");
+    assert_eq!(actual, expected, "{name}");
     expected.iter().filter_map(|(_, mark)| mark.split(' ').nth(1)).map(str::to_string).collect()
 }
 

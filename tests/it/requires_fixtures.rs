@@ -43,62 +43,71 @@ fn texts(list: &Value) -> Vec<&str> {
 }
 
 /// Returns the entries of a case, each with its record in the program's output.
-fn entries<'c>(case: &'c Value, listed: &'c Value) -> Vec<(&'c Value, &'c Value)> {
-    let mut found = Vec::new();
+fn entries<'c>(case: &'c Value, document: &'c Value) -> Vec<(&'c Value, &'c Value)> {
+    let mut pairs = Vec::new();
     for entry in case["entries"].as_array().unwrap() {
-        let procedures = listed["procedures"].as_array().unwrap();
+        let procedures = document["procedures"].as_array().unwrap();
         let is_this = |procedure: &&Value| procedure["procedure"] == entry["procedure"];
-        found.push((entry, procedures.iter().find(is_this).unwrap_or_else(|| panic!("{}", entry["procedure"]))));
+        pairs.push((entry, procedures.iter().find(is_this).unwrap_or_else(|| panic!("{}", entry["procedure"]))));
     }
-    found
+    pairs
 }
 
-fn place(at: &Value) -> String {
-    format!("{}:{}", at["path"].as_str().unwrap().rsplit('/').next().unwrap(), at["line"])
+fn place(location: &Value) -> String {
+    format!("{}:{}", location["path"].as_str().unwrap().rsplit('/').next().unwrap(), location["line"])
 }
 
 #[test]
 fn exact_requirements_hold_if_and_only_if_nothing_fails() {
-    let (mut tried, mut wrong) = (0, Vec::new());
+    let (mut valuation_count, mut mismatches) = (0, Vec::new());
     for case in cases() {
-        let listed = run(&case, &["--format", "json"]);
-        for (entry, procedure) in entries(&case, &listed) {
+        let document = run(&case, &["--format", "json"]);
+        for (entry, procedure) in entries(&case, &document) {
             for valuation in entry["valuations"].as_array().unwrap() {
                 if valuation["approximate"] == true {
                     continue;
                 }
-                tried += 1;
+                valuation_count += 1;
                 let environment = Environment::new(entry, valuation);
-                let exact = procedure["requirements"].as_array().unwrap().iter().filter(|one| one["exact"] == true);
+                let exact = procedure["requirements"]
+                    .as_array()
+                    .unwrap()
+                    .iter()
+                    .filter(|requirement| requirement["exact"] == true);
                 let broken: Vec<String> = exact
-                    .filter(|one| holds(&one["condition"], &environment) == Truth::False)
-                    .map(|one| place(&one["at"]))
+                    .filter(|requirement| holds(&requirement["condition"], &environment) == Truth::False)
+                    .map(|requirement| place(&requirement["at"]))
                     .collect();
-                let fails = valuation["fails"] == true;
-                let is_named = !fails || broken.iter().any(|at| valuation["at"] == **at);
-                if broken.is_empty() == fails || !is_named {
-                    wrong.push(format!("{} {valuation}: {broken:?}", entry["procedure"]));
+                let should_fail = valuation["fails"] == true;
+                let is_named = !should_fail || broken.iter().any(|location| valuation["at"] == **location);
+                if broken.is_empty() == should_fail || !is_named {
+                    mismatches.push(format!("{} {valuation}: {broken:?}", entry["procedure"]));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(tried > 250, "{tried}");
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
+    assert!(valuation_count > 250, "{valuation_count}");
 }
 
 /// Requirements appear only at the expected locations, and not at checks that can never fail.
 #[test]
 fn requirements_appear_only_where_the_program_can_fail() {
     for case in cases() {
-        let listed = run(&case, &["--format", "json"]);
-        for (entry, procedure) in entries(&case, &listed) {
-            let expected: Vec<&str> =
-                entry["requirements"].as_array().unwrap().iter().filter_map(|one| one["at"].as_str()).collect();
+        let document = run(&case, &["--format", "json"]);
+        for (entry, procedure) in entries(&case, &document) {
+            let expected: Vec<&str> = entry["requirements"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .filter_map(|requirement| requirement["at"].as_str())
+                .collect();
             // Code after a certain failure is unreachable.
-            let returns = entry["requirements"].as_array().unwrap().iter().all(|one| one["text"] != ".false.");
+            let returns =
+                entry["requirements"].as_array().unwrap().iter().all(|requirement| requirement["text"] != ".false.");
             for requirement in procedure["requirements"].as_array().unwrap().iter().filter(|_| returns) {
-                let at = place(&requirement["at"]);
-                assert!(expected.contains(&at.as_str()), "{}: {requirement}", entry["procedure"]);
+                let location = place(&requirement["at"]);
+                assert!(expected.contains(&location.as_str()), "{}: {requirement}", entry["procedure"]);
             }
         }
     }
@@ -107,65 +116,74 @@ fn requirements_appear_only_where_the_program_can_fail() {
 #[test]
 fn findings_are_those_that_the_sources_expect() {
     for case in cases() {
-        let listed = run(&case, &["--format", "json"]);
-        let mut found: BTreeMap<(i64, String), bool> = BTreeMap::new();
-        for finding in listed["findings"].as_array().unwrap() {
+        let document = run(&case, &["--format", "json"]);
+        let mut unmatched_findings: BTreeMap<(i64, String), bool> = BTreeMap::new();
+        for finding in document["findings"].as_array().unwrap() {
             let code = finding["code"].as_str().unwrap().to_owned();
-            found.insert((finding["span"]["start"]["line"].as_i64().unwrap_or_default(), code), true);
+            unmatched_findings.insert((finding["span"]["start"]["line"].as_i64().unwrap_or_default(), code), true);
         }
         for expected in case["expect"].as_array().unwrap() {
             let key = (expected["line"].as_i64().unwrap(), expected["code"].as_str().unwrap().to_owned());
-            let is_there = found.remove(&key).is_some();
-            assert!(is_there || expected["optional"] == true, "{}: {expected} is missing", case["name"]);
+            let is_reported = unmatched_findings.remove(&key).is_some();
+            assert!(is_reported || expected["optional"] == true, "{}: {expected} is missing", case["name"]);
         }
-        assert!(found.is_empty(), "{}: {found:?}", case["name"]);
+        assert!(unmatched_findings.is_empty(), "{}: {unmatched_findings:?}", case["name"]);
     }
 }
 
 #[cfg(feature = "schema")]
 #[test]
 fn schemas_are_valid_and_judge_the_valuations() {
-    let mut tried = 0;
+    let mut valuation_count = 0;
     for case in cases() {
         for entry in case["entries"].as_array().unwrap() {
             let schema = run(&case, &["--entry", entry["procedure"].as_str().unwrap(), "--schema"]);
             assert!(jsonschema::draft202012::meta::is_valid(&schema), "{schema}");
             let validator = jsonschema::draft202012::new(&schema).unwrap();
-            let others = entry["schemaOnly"].as_array().into_iter().flatten();
-            for valuation in entry["valuations"].as_array().unwrap().iter().chain(others) {
+            let schema_valuations = entry["schemaOnly"].as_array().into_iter().flatten();
+            for valuation in entry["valuations"].as_array().unwrap().iter().chain(schema_valuations) {
                 let Some(is_valid) = valuation["valid"].as_bool() else { continue };
-                tried += 1;
+                valuation_count += 1;
                 let mut document = serde_json::Map::new();
                 for part in ["args", "namelists"] {
                     document.extend(valuation[part].as_object().cloned().unwrap_or_default());
                 }
-                let judged = validator.is_valid(&Value::Object(document));
-                assert_eq!(judged, is_valid, "{}: {valuation}\n{schema:#}", entry["procedure"]);
+                let is_accepted = validator.is_valid(&Value::Object(document));
+                assert_eq!(is_accepted, is_valid, "{}: {valuation}\n{schema:#}", entry["procedure"]);
             }
         }
     }
-    assert!(tried > 50, "{tried}");
+    assert!(valuation_count > 50, "{valuation_count}");
 }
 
 /// Undecided requirements are counted, and listed on request.
 #[test]
 fn undecided_requirements_are_reported() {
     let mut source = "subroutine grows(a, x)\n  integer, intent(in) :: a(20)\n  integer :: x\n".to_owned();
-    for at in 1..=20 {
-        source += &format!("  if (a({at}) > x) x = x * x + a({at})\n");
+    for index in 1..=20 {
+        source += &format!("  if (a({index}) > x) x = x * x + a({index})\n");
     }
     source += "  if (x > 7) error stop 'too big'\nend subroutine\n";
     source += "subroutine jumps(n)\n  integer, intent(in) :: n\n  integer :: i\n  if (n > 1) goto 5\n  do i = 1, n\n";
     source += "5   if (i > 3) stop 'late'\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("given_up.f90", source.as_str())]);
-    let ran = folder.run(&["requires", "given_up.f90"]);
-    assert!(ran.output.is_empty() && ran.notes.contains("2 left out (2 undecided)"), "{} {}", ran.output, ran.notes);
-    let ran = folder.run(&["requires", "--undecided", "given_up.f90"]);
-    assert!(ran.output.contains("undecided  given_up.f90:24  \"too big\"  (too large)"), "{}", ran.output);
-    assert!(ran.output.contains("undecided  given_up.f90:31  \"late\"  (control jumps into a loop)"), "{}", ran.output);
-    let listed: Value =
+    let outcome = folder.run(&["requires", "given_up.f90"]);
+    assert!(
+        outcome.output.is_empty() && outcome.notes.contains("2 left out (2 undecided)"),
+        "{} {}",
+        outcome.output,
+        outcome.notes
+    );
+    let outcome = folder.run(&["requires", "--undecided", "given_up.f90"]);
+    assert!(outcome.output.contains("undecided  given_up.f90:24  \"too big\"  (too large)"), "{}", outcome.output);
+    assert!(
+        outcome.output.contains("undecided  given_up.f90:31  \"late\"  (control jumps into a loop)"),
+        "{}",
+        outcome.output
+    );
+    let document: Value =
         serde_json::from_str(&folder.run(&["requires", "--format", "json", "given_up.f90"]).output).unwrap();
-    assert_eq!(listed["procedures"][0]["undecided"][0]["reason"], "too large");
+    assert_eq!(document["procedures"][0]["undecided"][0]["reason"], "too large");
 }
 
 /// Runs the examples in docs/reference/requires.md. Each Fortran block is a file that its first line names, and each
@@ -175,27 +193,27 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/requires.md");
     let text = std::fs::read_to_string(&path).unwrap();
     let mut files: Vec<(String, String)> = Vec::new();
-    let mut made = String::new();
+    let mut regenerated_page = String::new();
     let mut blocks = text.split("```");
-    made += blocks.next().unwrap();
+    regenerated_page += blocks.next().unwrap();
     while let (Some(block), Some(prose)) = (blocks.next(), blocks.next()) {
-        let (language, inside) = block.split_once('\n').unwrap();
-        let mut inside = inside.to_owned();
+        let (language, contents) = block.split_once('\n').unwrap();
+        let mut contents = contents.to_owned();
         if language == "fortran" {
-            let name = inside.lines().next().unwrap().trim_start_matches("! ");
-            files.push((name.to_owned(), inside.clone()));
+            let name = contents.lines().next().unwrap().trim_start_matches("! ");
+            files.push((name.to_owned(), contents.clone()));
         } else if language == "console" {
-            let line = inside.lines().next().unwrap().to_owned();
+            let line = contents.lines().next().unwrap().to_owned();
             let words: Vec<&str> = line.split_whitespace().skip(2).collect();
             let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
-            inside = format!("{line}\n{}\n", Folder::with(&files).run(&words).output.trim_end());
+            contents = format!("{line}\n{}\n", Folder::with(&files).run(&words).output.trim_end());
         }
-        made += &format!("```{language}\n{inside}```{prose}");
+        regenerated_page += &format!("```{language}\n{contents}```{prose}");
     }
     if std::env::var_os("UPDATE_DOCS").is_some() {
-        std::fs::write(&path, made).unwrap();
+        std::fs::write(&path, regenerated_page).unwrap();
     } else {
-        assert!(made == text, "docs/reference/requires.md is old; UPDATE_DOCS=1 makes it anew");
+        assert!(regenerated_page == text, "docs/reference/requires.md is old; UPDATE_DOCS=1 makes it anew");
     }
 }
 
@@ -209,32 +227,33 @@ fn a_long_condition_is_printed_if_it_is_the_only_one_at_its_stop() {
                   \x20 else if (kl < 0) then\n    info = 4\n  else if (ku < 0) then\n    info = 5\n\
                   \x20 else if (lda < kl + ku + 1) then\n    info = 6\n  else if (incx == 0) then\n    info = 7\n\
                   \x20 end if\n  if (info /= 0) stop 'bad argument'\nend subroutine\n";
-    let told = Folder::with(&[("band.f90", source)]).run(&["requires", "--all", "band.f90"]).output;
-    assert!(told.contains("approx.") && told.contains("lda >= kl + ku + 1"), "{told}");
-    assert!(!told.contains("parts"), "{told}");
+    let output = Folder::with(&[("band.f90", source)]).run(&["requires", "--all", "band.f90"]).output;
+    assert!(output.contains("approx.") && output.contains("lda >= kl + ku + 1"), "{output}");
+    assert!(!output.contains("parts"), "{output}");
 }
 
 /// The fully known parts of a compound check are reported separately.
 #[test]
 fn the_known_part_of_a_check_is_exact() {
-    let long = (1..30).map(|at| format!("name /= 'variant number {at}'")).collect::<Vec<_>>().join(" .and. &\n      ");
+    let long =
+        (1..30).map(|number| format!("name /= 'variant number {number}'")).collect::<Vec<_>>().join(" .and. &\n      ");
     let source = format!(
         "subroutine choose(name, n, lda)\n  character(*) :: name\n  integer :: n, lda, info\n  logical, external :: is_known\n\
          \x20 info = 0\n  if (n < 0) then\n    info = 1\n  else if (lda < max(1, n)) then\n    info = 2\n\
          \x20 else if ({long} .and. .not. is_known(name)) then\n    info = 3\n\
          \x20 end if\n  if (info /= 0) stop 'bad argument'\nend subroutine\n"
     );
-    let told = Folder::with(&[("choose.f90", source.as_str())]).run(&["requires", "--all", "choose.f90"]).output;
-    let lines: Vec<Vec<&str>> = told.lines().map(|line| line.split_whitespace().collect()).collect();
-    let is_told = |words: &Vec<&str>| words.join(" ").starts_with("= n >= 0 .and. lda >= max(1, n) exact");
-    assert!(lines.iter().any(is_told) && told.contains("approx."), "{told}");
+    let output = Folder::with(&[("choose.f90", source.as_str())]).run(&["requires", "--all", "choose.f90"]).output;
+    let lines: Vec<Vec<&str>> = output.lines().map(|line| line.split_whitespace().collect()).collect();
+    let is_exact_line = |words: &Vec<&str>| words.join(" ").starts_with("= n >= 0 .and. lda >= max(1, n) exact");
+    assert!(lines.iter().any(is_exact_line) && output.contains("approx."), "{output}");
 }
 
 /// An identical copy of a function changes nothing. Different subroutines with the same name are ambiguous, so no call
 /// to them is certain to fail.
 #[test]
 fn procedures_of_one_name_in_several_files() {
-    let same = "logical function same(a, b)\n  character :: a, b\n  same = a == b\nend function\n";
+    let function_source = "logical function same(a, b)\n  character :: a, b\n  same = a == b\nend function\n";
     let copy = "LOGICAL FUNCTION SAME(A, B) ! again\n  CHARACTER :: A, B\n  SAME = A == &\n    B\nEND FUNCTION\n";
     let stops = "subroutine xerbla(name)\n  character(*) :: name\n  print *, name\n  stop 1\nend subroutine\n";
     let notes = "subroutine xerbla(name)\n  character(*) :: name\n  print *, name\nend subroutine\n";
@@ -242,20 +261,20 @@ fn procedures_of_one_name_in_several_files() {
                  \x20 if (.not. same(uplo, 'U') .or. n < 0) then\n    call xerbla('scale')\n    return\n  end if\n\
                  end subroutine\n";
     let test = "program test\n  call scale('U', -1)\n  print *, 'noted'\nend program\n";
-    let with = |files: &[(&str, &str)]| Folder::with(files).run(&["requires", "."]).output;
-    let several = [
-        ("a/same.f90", same),
+    let output_for = |files: &[(&str, &str)]| Folder::with(files).run(&["requires", "."]).output;
+    let all_files = [
+        ("a/same.f90", function_source),
         ("b/same.f90", copy),
         ("a/xerbla.f90", stops),
         ("test/xerbla.f90", notes),
         ("a/scale.f90", scale),
         ("test/test.f90", test),
     ];
-    let told = with(&several);
-    assert!(told.contains("uplo == 'U' .and. n >= 0  exact"), "{told}");
-    assert!(!told.contains("R001") && !told.contains("R002"), "{told}");
-    let told = with(&several.into_iter().filter(|(name, _)| *name != "test/xerbla.f90").collect::<Vec<_>>());
-    assert!(told.contains("R001"), "{told}");
+    let output = output_for(&all_files);
+    assert!(output.contains("uplo == 'U' .and. n >= 0  exact"), "{output}");
+    assert!(!output.contains("R001") && !output.contains("R002"), "{output}");
+    let output = output_for(&all_files.into_iter().filter(|(name, _)| *name != "test/xerbla.f90").collect::<Vec<_>>());
+    assert!(output.contains("R001"), "{output}");
 }
 
 /// An approximate requirement reaches only the direct callers.
@@ -266,15 +285,15 @@ fn approximate_requirements_reach_only_direct_callers() {
                   subroutine inner(n)\n  integer :: n\n  integer, external :: limit\n\
                   \x20 if (n > limit()) stop 'too many'\n  if (n < 0) stop 'negative'\nend subroutine\n";
     let folder = Folder::with(&[("chain.f90", source)]);
-    let listed: Value =
+    let document: Value =
         serde_json::from_str(&folder.run(&["requires", "--format", "json", "chain.f90"]).output).unwrap();
-    let counts: Vec<(usize, usize)> = listed["procedures"]
+    let counts: Vec<(usize, usize)> = document["procedures"]
         .as_array()
         .unwrap()
         .iter()
         .map(|procedure| {
-            let all = procedure["requirements"].as_array().unwrap();
-            (all.len(), all.iter().filter(|one| one["exact"] == true).count())
+            let requirements = procedure["requirements"].as_array().unwrap();
+            (requirements.len(), requirements.iter().filter(|requirement| requirement["exact"] == true).count())
         })
         .collect();
     assert_eq!(counts, [(1, 1), (2, 1), (2, 1)]);
@@ -292,9 +311,9 @@ fn values_that_may_change_unseen_are_not_exact() {
                   \x20 other = 7\n  if (x < 1) stop 'low'\nend subroutine\n\
                   subroutine other_way(x, y)\n  integer :: x\n  integer, pointer :: y\n\
                   \x20 y = 7\n  if (x < 1) stop 'low'\nend subroutine\n";
-    let told = Folder::with(&[("unseen.f90", source)]).run(&["requires", "--all", "unseen.f90"]).output;
-    let exactness: Vec<&str> = told.split_whitespace().filter(|word| ["exact", "approx."].contains(word)).collect();
-    assert_eq!(exactness, ["approx.", "approx.", "approx.", "exact"], "{told}");
+    let output = Folder::with(&[("unseen.f90", source)]).run(&["requires", "--all", "unseen.f90"]).output;
+    let exactness: Vec<&str> = output.split_whitespace().filter(|word| ["exact", "approx."].contains(word)).collect();
+    assert_eq!(exactness, ["approx.", "approx.", "approx.", "exact"], "{output}");
 }
 
 /// The length of a string is known on entry.
@@ -302,8 +321,8 @@ fn values_that_may_change_unseen_are_not_exact() {
 fn lengths_of_strings_are_exact() {
     let source =
         "subroutine label(text)\n  character(*) :: text\n  if (len(text) > 5) stop 'too long'\nend subroutine\n";
-    let told = Folder::with(&[("label.f90", source)]).run(&["requires", "label.f90"]).output;
-    assert!(told.contains("len(text) <= 5  exact"), "{told}");
+    let output = Folder::with(&[("label.f90", source)]).run(&["requires", "label.f90"]).output;
+    assert!(output.contains("len(text) <= 5  exact"), "{output}");
 }
 
 /// A string that is passed to a stopping procedure becomes the message of the failure.
@@ -314,15 +333,15 @@ fn strings_passed_to_a_stopping_procedure_are_its_message() {
                   subroutine give_up(where, what)\n  character(*) :: where, what\n  print *, where, what\n  error stop\n\
                   end subroutine\nsubroutine report(n, what)\n  integer :: n\n  character(*) :: what\n\
                   \x20 if (n > 9) stop 1\nend subroutine\n";
-    let told = Folder::with(&[("stops.f90", source)]).run(&["requires", "stops.f90"]).output;
-    assert!(told.contains("n >= 1  exact   stops.f90:3  \"check: too few\""), "{told}");
-    assert!(told.contains("n <= 9  exact   stops.f90:14  \"too many\"  via stops.f90:4"), "{told}");
+    let output = Folder::with(&[("stops.f90", source)]).run(&["requires", "stops.f90"]).output;
+    assert!(output.contains("n >= 1  exact   stops.f90:3  \"check: too few\""), "{output}");
+    assert!(output.contains("n <= 9  exact   stops.f90:14  \"too many\"  via stops.f90:4"), "{output}");
 }
 
 /// A routine with many checks that answers a query returns a known status, because it does not return if a check fails.
 #[test]
 fn the_status_of_a_query_is_known() {
-    let names: Vec<String> = (1..12).map(|at| format!("n{at}")).collect();
+    let names: Vec<String> = (1..12).map(|number| format!("n{number}")).collect();
     let checks: String =
         names.iter().map(|name| format!("  else if ({name} < 0 .or. {name} > 10 * n) then\n    info = -2\n")).collect();
     let names = names.join(", ");
@@ -336,23 +355,27 @@ fn the_status_of_a_query_is_known() {
          subroutine solve(n, {names}, work, info)\n  integer :: n, {names}, info\n  real :: work(*)\n\
          \x20 call factor(n, {names}, work, -1, info)\n  if (info == -13) stop 'workspace'\nend subroutine\n"
     );
-    let told = Folder::with(&[("status.f90", source.as_str())]).run(&["requires", "--all", "status.f90"]).output;
-    assert!(told.contains("via status.f90") && !told.contains("workspace") && !told.contains("approx."), "{told}");
+    let output = Folder::with(&[("status.f90", source.as_str())]).run(&["requires", "--all", "status.f90"]).output;
+    assert!(
+        output.contains("via status.f90") && !output.contains("workspace") && !output.contains("approx."),
+        "{output}"
+    );
 }
 
 /// Inside a branch that tests a status, other computations do not affect the status.
 #[test]
 fn a_branch_condition_holds_inside_the_branch() {
-    let steps: String =
-        (2..14).map(|at| format!("    if (lda > {}) least = max({at} * n, {at} * least + lda)\n", 3 * at)).collect();
+    let steps: String = (2..14)
+        .map(|factor| format!("    if (lda > {}) least = max({factor} * n, {factor} * least + lda)\n", 3 * factor))
+        .collect();
     let source = format!(
         "subroutine reduce(n, lda, lwork)\n  integer :: n, lda, lwork, info, least\n  info = 0\n\
          \x20 if (n < 0) then\n    info = -1\n  else if (lda < max(1, n)) then\n    info = -2\n  end if\n\
          \x20 if (info == 0) then\n    least = n\n{steps}    if (lwork < least) info = -3\n  end if\n\
          \x20 if (info == -2) stop 'lda'\nend subroutine\n"
     );
-    let told = Folder::with(&[("inside.f90", source.as_str())]).run(&["requires", "inside.f90"]).output;
-    assert!(told.contains("n < 0 .or. lda >= max(1, n)  exact"), "{told}");
+    let output = Folder::with(&[("inside.f90", source.as_str())]).run(&["requires", "inside.f90"]).output;
+    assert!(output.contains("n < 0 .or. lda >= max(1, n)  exact"), "{output}");
 }
 
 /// A mask over a whole array stays inside ANY, even if one of its operands is a scalar.
@@ -362,10 +385,10 @@ fn a_mask_with_a_scalar_part_is_one_of_all_elements() {
                   \x20 if (any(a(:3) >= merge(4, n, x < 2.0))) stop 'one'\n\
                   \x20 if (any(a(:3) >= m .and. x > 1.0)) stop 'two'\n\
                   \x20 if (minloc(a, 1) == 2 .and. n == m) stop 'three'\nend subroutine\n";
-    let told = Folder::with(&[("mask.f90", source)]).run(&["requires", "mask.f90"]).output;
-    assert!(told.contains("= all((x < 2.0 .and. a(:3) < 4) .or. (x >= 2.0 .and. a(:3) < n))"), "{told}");
-    assert!(told.contains("= all(a(:3) < m .or. x <= 1.0)"), "{told}");
-    assert!(told.contains("= minloc(a, 1) /= 2 .or. n /= m"), "{told}");
+    let output = Folder::with(&[("mask.f90", source)]).run(&["requires", "mask.f90"]).output;
+    assert!(output.contains("= all((x < 2.0 .and. a(:3) < 4) .or. (x >= 2.0 .and. a(:3) < n))"), "{output}");
+    assert!(output.contains("= all(a(:3) < m .or. x <= 1.0)"), "{output}");
+    assert!(output.contains("= minloc(a, 1) /= 2 .or. n /= m"), "{output}");
 }
 
 /// If a callee ends the program normally, the code after the call is not reached.
@@ -375,32 +398,38 @@ fn code_after_a_call_that_ends_the_program_is_not_reached() {
                   subroutine outer(n, m)\n  integer, intent(in) :: n, m\n  call quit_if(m)\n\
                   \x20 if (n > 9) call exit(0)\n  if (n < 0) error stop 'n'\n  if (m == 0) call quit_if(9)\n\
                   \x20 if (m < 1) error stop 'm'\nend subroutine\n";
-    let told = Folder::with(&[("ends.f90", source)]).run(&["requires", "ends.f90"]).output;
-    let words = told.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(words.contains("= m/2 > 3 .or. n >= 0 exact ends.f90:9"), "{told}");
-    assert!(words.contains("= m/2 > 3 .or. n > 9 .or. m == 0 .or. m >= 1 exact ends.f90:11"), "{told}");
+    let output = Folder::with(&[("ends.f90", source)]).run(&["requires", "ends.f90"]).output;
+    let words = output.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("= m/2 > 3 .or. n >= 0 exact ends.f90:9"), "{output}");
+    assert!(words.contains("= m/2 > 3 .or. n > 9 .or. m == 0 .or. m >= 1 exact ends.f90:11"), "{output}");
     // This procedure stops with or without a message. Only the stop with a message is a failure.
     let source = "subroutine give_up(text)\n  character(*), intent(in), optional :: text\n  if (present(text)) print *, text\n\
                   \x20 if (text /= '') error stop\n  stop\nend subroutine\n\
                   subroutine check(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  m = n\n\
                   \x20 if (n < 1) call give_up('few')\n  if (n == 7) error stop 'seven'\nend subroutine\n";
-    let told = Folder::with(&[("give_up.f90", source)]).run(&["requires", "give_up.f90"]).output;
-    let words = told.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(words.contains("= n >= 1 exact") && words.contains("= n /= 7 exact"), "{told}");
+    let output = Folder::with(&[("give_up.f90", source)]).run(&["requires", "give_up.f90"]).output;
+    let words = output.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("= n >= 1 exact") && words.contains("= n /= 7 exact"), "{output}");
     // A conditional call of it is deliberate, whatever else the caller does.
-    assert!(!told.contains("R001"), "{told}");
+    assert!(!output.contains("R001"), "{output}");
 }
 
 #[test]
 fn only_fully_modelled_requirements_are_exact() {
     let source = std::fs::read_to_string(folder().join("followed.f90")).unwrap();
     let marks = (0..).zip(source.lines()).filter_map(|(above, line)| Some((above, line.trim().strip_prefix("!~ ")?)));
-    let listed = run(&serde_json::json!({ "sources": ["followed.f90"] }), &["--format", "json"]);
-    let all = listed["procedures"].as_array().unwrap().iter().flat_map(|one| one["requirements"].as_array().unwrap());
-    let exact = all.filter(|one| one["exact"] == true);
-    let found: Vec<_> = exact.map(|one| (one["at"]["line"].as_u64().unwrap(), one["text"].as_str().unwrap())).collect();
-    assert_eq!(found, marks.collect::<Vec<_>>());
-    assert_eq!(listed["findings"], serde_json::json!([]));
+    let document = run(&serde_json::json!({ "sources": ["followed.f90"] }), &["--format", "json"]);
+    let requirements = document["procedures"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .flat_map(|procedure| procedure["requirements"].as_array().unwrap());
+    let exact = requirements.filter(|requirement| requirement["exact"] == true);
+    let actual: Vec<_> = exact
+        .map(|requirement| (requirement["at"]["line"].as_u64().unwrap(), requirement["text"].as_str().unwrap()))
+        .collect();
+    assert_eq!(actual, marks.collect::<Vec<_>>());
+    assert_eq!(document["findings"], serde_json::json!([]));
 }
 
 /// Returns the conditions that `requires` prints for the model in tests/fixtures/requires/actionable, and its notes.
@@ -409,9 +438,9 @@ fn printed_conditions(options: &[&str]) -> (Vec<String>, String) {
         ("settings.f90", include_str!("../fixtures/requires/actionable/settings.f90")),
         ("model.f90", include_str!("../fixtures/requires/actionable/model.f90")),
     ]);
-    let ran = folder.run(&[&["requires", "."], options].concat());
-    let conditions = ran.output.lines().filter_map(|line| line.trim().strip_prefix("= ")?.split("  ").next());
-    (conditions.map(str::to_owned).collect(), ran.notes)
+    let outcome = folder.run(&[&["requires", "."], options].concat());
+    let conditions = outcome.output.lines().filter_map(|line| line.trim().strip_prefix("= ")?.split("  ").next());
+    (conditions.map(str::to_owned).collect(), outcome.notes)
 }
 
 #[test]
@@ -439,9 +468,10 @@ fn all_prints_the_other_conditions_too() {
 
 #[test]
 fn json_lists_every_requirement_and_marks_the_actionable_ones() {
-    let listed = run(&serde_json::json!({ "sources": ["actionable"] }), &["--format", "json", "--entry", "advance"]);
-    let requirements = listed["procedures"][0]["requirements"].as_array().unwrap();
-    let marks: Vec<bool> = requirements.iter().map(|one| one["actionable"].as_bool().unwrap()).collect();
+    let document = run(&serde_json::json!({ "sources": ["actionable"] }), &["--format", "json", "--entry", "advance"]);
+    let requirements = document["procedures"][0]["requirements"].as_array().unwrap();
+    let marks: Vec<bool> =
+        requirements.iter().map(|requirement| requirement["actionable"].as_bool().unwrap()).collect();
     assert_eq!(marks, [true, true, true, true, false, false, false, false]);
 }
 

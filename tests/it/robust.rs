@@ -34,11 +34,11 @@ fn run(path: &Path) -> String {
 fn run_command(command: &[&str], path: &Path) -> String {
     let mut program = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
     program.args(command).arg(path);
-    let ran = run_limited(program, "");
-    let (printed, status) = (ran.output + &ran.notes, ran.status);
-    let shown: String = printed.chars().take(2_000).collect();
-    assert!(!printed.contains("panicked"), "{}: {shown}", path.display());
-    assert!(matches!(status, 0 | 1), "{}: {status}, {shown}", path.display());
+    let outcome = run_limited(program, "");
+    let (printed, status) = (outcome.output + &outcome.notes, outcome.status);
+    let excerpt: String = printed.chars().take(2_000).collect();
+    assert!(!printed.contains("panicked"), "{}: {excerpt}", path.display());
+    assert!(matches!(status, 0 | 1), "{}: {status}, {excerpt}", path.display());
     let size = std::fs::metadata(path).unwrap().len() as usize;
     assert!(printed.len() < 20_000 + 12 * size, "{}: prints {} bytes", path.display(), printed.len());
     printed
@@ -224,7 +224,7 @@ fn odd_shapes() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn odd_shapes_have_obligations() {
     let folder = tempfile::tempdir().unwrap();
-    let calls: String = (0..1_000).map(|it| format!("if (m > {it}) then\ncall t(m, k)\nend if\n")).collect();
+    let calls: String = (0..1_000).map(|number| format!("if (m > {number}) then\ncall t(m, k)\nend if\n")).collect();
     for (name, text) in crate::large_inputs::all(150).into_iter().chain([("calls_that_may_stop", calls + "end\n")]) {
         let path = folder.path().join(format!("{name}.F90"));
         std::fs::write(&path, text).unwrap();
@@ -239,7 +239,7 @@ fn seeds() -> Vec<Vec<u8>> {
     let entries = walkdir::WalkDir::new(fixtures()).sort_by_file_name().into_iter().filter_map(Result::ok);
     let is_fortran = |path: &PathBuf| {
         let extension = path.extension().unwrap_or_default();
-        ["f", "f90"].iter().any(|known| extension.eq_ignore_ascii_case(known))
+        ["f", "f90"].iter().any(|candidate| extension.eq_ignore_ascii_case(candidate))
     };
     entries.map(walkdir::DirEntry::into_path).filter(is_fortran).map(|path| std::fs::read(path).unwrap()).collect()
 }
@@ -297,19 +297,19 @@ fn mutated() -> impl Strategy<Value = Vec<u8>> {
     let cut = prop::option::of((0..count, any::<prop::sample::Index>()));
     (0..count, cut, prop::collection::vec(change, 0..8)).prop_map(move |(seed, cut, changes)| {
         let mut bytes = seeds[seed].clone();
-        if let Some((other, at)) = cut {
-            bytes.truncate(at.index(bytes.len() + 1));
-            bytes.extend(&seeds[other]);
+        if let Some((other_seed, cut_position)) = cut {
+            bytes.truncate(cut_position.index(bytes.len() + 1));
+            bytes.extend(&seeds[other_seed]);
         }
         changes.iter().for_each(|change| apply(&mut bytes, change));
         bytes
     })
 }
 
-fn apply(bytes: &mut Vec<u8>, (at, removed, inserted): &Change) {
-    let at = at.index(bytes.len() + 1);
-    let end = (at + removed).min(bytes.len());
-    bytes.splice(at..end, inserted.iter().copied());
+fn apply(bytes: &mut Vec<u8>, (position, removed, inserted): &Change) {
+    let start = position.index(bytes.len() + 1);
+    let end = (start + removed).min(bytes.len());
+    bytes.splice(start..end, inserted.iter().copied());
 }
 
 proptest! {
@@ -340,13 +340,13 @@ proptest! {
 /// which `g` is the previous function.
 fn function_chain(count: usize, expression: &str) -> String {
     let mut text = String::from("module m\ncontains\n");
-    for at in 0..count {
-        let value = match at.checked_sub(1) {
+    for number in 0..count {
+        let value = match number.checked_sub(1) {
             None => "a(i) + a(i - 1)".to_owned(),
             Some(below) => expression.replace('g', &format!("f{below}")),
         };
         text += &format!(
-            "pure real function f{at}(a, i)\nreal, intent(in) :: a(:)\ninteger, intent(in) :: i\nf{at} = {value}\nend function\n"
+            "pure real function f{number}(a, i)\nreal, intent(in) :: a(:)\ninteger, intent(in) :: i\nf{number} = {value}\nend function\n"
         );
     }
     let last = count - 1;

@@ -9,28 +9,28 @@ use crate::common::{Folder, git};
 
 /// The blocks of a section: language and text.
 fn blocks(section: &str) -> Vec<(&str, String)> {
-    let mut found = Vec::new();
+    let mut code_blocks = Vec::new();
     let mut lines = section.lines();
     while let Some(line) = lines.next() {
         if let Some(language) = line.strip_prefix("```").filter(|language| !language.is_empty()) {
             let text: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
-            found.push((language, text.join("\n") + "\n"));
+            code_blocks.push((language, text.join("\n") + "\n"));
         }
     }
-    found
+    code_blocks
 }
 
 /// The commands of a console block, each with what it prints.
 fn commands(text: &str) -> Vec<(&str, String)> {
-    let mut found: Vec<(&str, String)> = Vec::new();
+    let mut transcript: Vec<(&str, String)> = Vec::new();
     for line in text.lines() {
-        match (line.strip_prefix("$ camfort-rs "), found.last_mut()) {
-            (Some(command), _) => found.push((command, String::new())),
+        match (line.strip_prefix("$ camfort-rs "), transcript.last_mut()) {
+            (Some(command), _) => transcript.push((command, String::new())),
             (None, Some((_, output))) => output.push_str(&format!("{line}\n")),
             (None, None) => panic!("a console block begins with a command: {text}"),
         }
     }
-    found
+    transcript
 }
 
 fn read(path: &str) -> String {
@@ -63,7 +63,7 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
                     count += 1;
                 }
             }
-            other => panic!("a block of {other} in the session on {name}"),
+            other_language => panic!("a block of {other_language} in the session on {name}"),
         }
     }
     count

@@ -7,11 +7,11 @@ fn assumptions_of_procedures_are_listed() {
     let text = "subroutine step(a, m)\n  integer, intent(in) :: m\n  real, intent(inout) :: a(:)\n  \
                 if (m > 1) a(m) = 0\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
-    let ran = folder.run(&["shapes", "--assumptions", "a.f90"]);
+    let outcome = folder.run(&["shapes", "--assumptions", "a.f90"]);
     assert!(
-        ran.output.contains("= subscript 1 of 'a(m)' must be within 1:size(a)  exact  A004  line 4"),
+        outcome.output.contains("= subscript 1 of 'a(m)' must be within 1:size(a)  exact  A004  line 4"),
         "{}",
-        ran.output
+        outcome.output
     );
     let json = folder.run(&["shapes", "--assumptions", "--format", "json", "a.f90"]).output;
     let document: serde_json::Value = serde_json::from_str(&json).unwrap();
@@ -25,9 +25,9 @@ fn undecided_checks_are_listed() {
     let text = "subroutine step(a, b, n)\n  integer, intent(in) :: n\n  real, intent(inout) :: a(n), b(n)\n  \
                 if (all(a(1:n) > b(1:n)) .eqv. is_wide(n)) a(n + 1) = 0\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
-    let ran = folder.run(&["shapes", "--undecided", "a.f90"]);
+    let outcome = folder.run(&["shapes", "--undecided", "a.f90"]);
     let line = "= subscript 1 of 'a(n+1)' must be within 1:n  undecided  A004  line 4  (depends on '";
-    assert!(ran.output.contains(line), "{}", ran.output);
+    assert!(outcome.output.contains(line), "{}", outcome.output);
     let json = folder.run(&["shapes", "--undecided", "--format", "json", "a.f90"]).output;
     let document: serde_json::Value = serde_json::from_str(&json).unwrap();
     assert_eq!(document["procedures"][0]["undecided"][0]["rule"], "A004");
@@ -36,13 +36,13 @@ fn undecided_checks_are_listed() {
 #[test]
 fn a_unit_that_shapes_gives_up_is_listed() {
     let text = "subroutine s(a, n)\nreal a(n)\nif (n > 3) go to 1\ndo i = 1, n\n1 a(i) = 0\nend do\nend\n";
-    let ran = Folder::with(&[("a.f90", text)]).run(&["shapes", "--undecided", "a.f90"]);
-    assert!(ran.output.contains("(control jumps into a DO loop)"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.f90", text)]).run(&["shapes", "--undecided", "a.f90"]);
+    assert!(outcome.output.contains("(control jumps into a DO loop)"), "{}", outcome.output);
 }
 
 #[test]
 fn shapes_names_the_arrays_that_do_not_fit() {
-    for (statement, told) in [
+    for (statement, expected_message) in [
         ("print *, 0.5*b*c", "'b' and 'c' have different extents"),
         ("print *, min(x, b, x, c)", "'b' and 'c' have different extents"),
         ("print *, cshift(a, [1, 2], dim=1)", "Dimension 2 of 'a' has extent 3"),
@@ -51,7 +51,10 @@ fn shapes_names_the_arrays_that_do_not_fit() {
     ] {
         let text = format!("subroutine s(n, w)\nreal a(2, 3), b(2), c(4), d(3*(n/2)), w(n, 4)\n{statement}\nend\n");
         let output = Folder::with(&[("a.f90", &text)]).run(&["shapes", "--format=concise", "a.f90"]).output;
-        assert!(output.contains(told) && output.is_empty() == told.is_empty(), "{statement}: {output}");
+        assert!(
+            output.contains(expected_message) && output.is_empty() == expected_message.is_empty(),
+            "{statement}: {output}"
+        );
     }
 }
 
@@ -60,8 +63,8 @@ fn an_access_out_of_bounds_is_shown_with_its_region() {
     let text = "subroutine step(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 1, n\n    \
                 b(i) = a(i) + a(i-1)\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
-    let ran = folder.run(&["shapes", "a.f90"]);
-    assert!(ran.output.contains("inferred: stencil readOnce, backward(depth=1, dim=1) :: a"), "{}", ran.output);
+    let outcome = folder.run(&["shapes", "a.f90"]);
+    assert!(outcome.output.contains("inferred: stencil readOnce, backward(depth=1, dim=1) :: a"), "{}", outcome.output);
 }
 
 #[test]
@@ -80,8 +83,8 @@ fn a_subroutine_of_another_file_is_found_however_its_statement_is_laid_out() {
     ] {
         let callee = format!("{opening}\n      real x(n)\n      x(n) = 0\n      end\n");
         let folder = Folder::with(&[("a.f90", "program p\nreal a(3)\ncall fill(a, 4)\nend\n"), (name, &callee)]);
-        let ran = folder.run(&["shapes", "."]);
-        assert_eq!(ran.status, 1, "{opening}: {}{}", ran.output, ran.notes);
+        let outcome = folder.run(&["shapes", "."]);
+        assert_eq!(outcome.status, 1, "{opening}: {}{}", outcome.output, outcome.notes);
     }
 }
 
@@ -90,6 +93,6 @@ fn debug_obligations_knows_the_modules_of_the_project() {
     let grid = "module grid\n  integer, parameter :: nx = 3\n  real :: a(nx)\nend\n";
     let user = "subroutine s\n  use grid\n  a(4) = 0\nend\n";
     let folder = Folder::with(&[("camfort.toml", ""), ("lib/grid.f90", grid), ("src/a.f90", user)]);
-    let ran = folder.run(&["debug", "obligations", "src/a.f90"]);
-    assert!(ran.output.contains("fails"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["debug", "obligations", "src/a.f90"]);
+    assert!(outcome.output.contains("fails"), "{}{}", outcome.output, outcome.notes);
 }

@@ -82,8 +82,8 @@ impl<'t> Subject<'t> {
 
     /// Returns whether a span is on one line, and does not come from a macro or an include.
     fn is_plain(&self, span: Span) -> bool {
-        let is_here = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
-        is_here && !self.text(span).is_empty() && !self.text(span).contains(['&', '\n', '!'])
+        let is_in_root_file = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
+        is_in_root_file && !self.text(span).is_empty() && !self.text(span).contains(['&', '\n', '!'])
     }
 
     /// Returns, for each procedure in the file, whether each dummy argument is an extent of another.
@@ -97,10 +97,11 @@ impl<'t> Subject<'t> {
                 }
             }
         }
-        let mut found = BTreeMap::new();
+        let mut procedures = BTreeMap::new();
         for unit in self.tree.units.iter() {
             let Some(opening) = unit.opening else { continue };
-            let (StatementKind::Subroutine(of) | StatementKind::Function(of)) = &self.tree.statements[opening].kind
+            let (StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram)) =
+                &self.tree.statements[opening].kind
             else {
                 continue;
             };
@@ -110,18 +111,18 @@ impl<'t> Subject<'t> {
                 }
                 DummyArgument::Star => false,
             };
-            let name = self.tree.names.text(of.name.name).to_owned();
-            found.insert(name, of.dummies.iter().map(is_extent).collect());
+            let name = self.tree.names.text(subprogram.name.name).to_owned();
+            procedures.insert(name, subprogram.dummies.iter().map(is_extent).collect());
         }
-        found
+        procedures
     }
 
     /// The number of the innermost program unit around a statement.
     fn unit_of(&self, statement: StatementId) -> usize {
-        let around = |unit: &&(usize, Range<StatementId>)| unit.1.start <= statement && statement <= unit.1.end;
+        let is_enclosing = |unit: &&(usize, Range<StatementId>)| unit.1.start <= statement && statement <= unit.1.end;
         let units: Vec<(usize, Range<StatementId>)> =
             self.tree.units.iter().map(|unit| unit.first..unit.last).enumerate().collect();
-        units.iter().filter(around).max_by_key(|(_, range)| range.start).map_or(usize::MAX, |(number, _)| *number)
+        units.iter().filter(is_enclosing).max_by_key(|(_, range)| range.start).map_or(usize::MAX, |(number, _)| *number)
     }
 
     /// All slips in the file.
@@ -154,9 +155,9 @@ impl<'t> Subject<'t> {
     /// Returns whether a loop uses its variable as a subscript.
     fn subscribes(&self, header: StatementId, variable: &Reference) -> bool {
         let Some(variable) = variable.as_name() else { return false };
-        let own = |construct: &&Construct| construct.headers.first() == Some(&header);
-        let Some(construct) = self.tree.constructs.iter().find(own) else { return false };
-        let mut found = false;
+        let has_header = |construct: &&Construct| construct.headers.first() == Some(&header);
+        let Some(construct) = self.tree.constructs.iter().find(has_header) else { return false };
+        let mut is_subscript = false;
         for (id, statement) in self.tree.statements.iter_enumerated() {
             if id <= header || id > construct.last {
                 continue;
@@ -167,13 +168,15 @@ impl<'t> Subject<'t> {
                 let lists = reference.parts.first().map(|part| &part.lists);
                 let items = lists.into_iter().flatten().flat_map(|list| &list.items);
                 let is_variable = |expression: &Expression| match &expression.kind {
-                    ExpressionKind::Reference(one) => one.as_name().is_some_and(|name| name.name == variable.name),
+                    ExpressionKind::Reference(candidate) => {
+                        candidate.as_name().is_some_and(|name| name.name == variable.name)
+                    }
                     _ => false,
                 };
-                found |= is_array && items.filter_map(|item| item.expression()).any(is_variable);
+                is_subscript |= is_array && items.filter_map(|item| item.expression()).any(is_variable);
             });
         }
-        found
+        is_subscript
     }
 
     /// Adds the slips that change a bound by one. `wider` is the change that lengthens the loop.
@@ -181,15 +184,15 @@ impl<'t> Subject<'t> {
         if !self.is_plain(bound.span) {
             return;
         }
-        for by in ["+1", "-1"] {
+        for change in ["+1", "-1"] {
             let text = self.text(bound.span);
             let changed = match text.parse::<i64>() {
-                Ok(number) if by == "+1" => (number + 1).to_string(),
+                Ok(number) if change == "+1" => (number + 1).to_string(),
                 Ok(number) => (number - 1).to_string(),
-                Err(_) => format!("{text}{by}"),
+                Err(_) => format!("{text}{change}"),
             };
-            let slip = if by == wider { Slip::LoopWider } else { Slip::LoopNarrower };
-            self.found.push((slip, vec![(range(bound.span), changed)]));
+            let mutation = if change == wider { Slip::LoopWider } else { Slip::LoopNarrower };
+            self.found.push((mutation, vec![(range(bound.span), changed)]));
         }
     }
 
@@ -203,42 +206,53 @@ impl<'t> Subject<'t> {
             return;
         }
         let subscripts: Vec<Option<&Expression>> = list.items.iter().map(|item| item.expression()).collect();
-        for (at, one) in subscripts.iter().enumerate() {
-            for (beside, other) in subscripts.iter().enumerate().skip(at + 1) {
-                let (Some(one), Some(other)) = (one, other) else { continue };
-                let (text, others) = (self.text(one.span), self.text(other.span));
-                if text == others || !self.is_plain(one.span) || !self.is_plain(other.span) {
+        for (first_dimension, first) in subscripts.iter().enumerate() {
+            for (second_dimension, second) in subscripts.iter().enumerate().skip(first_dimension + 1) {
+                let (Some(first), Some(second)) = (first, second) else { continue };
+                let (text, second_text) = (self.text(first.span), self.text(second.span));
+                if text == second_text || !self.is_plain(first.span) || !self.is_plain(second.span) {
                     continue;
                 }
                 let bounds = self.resolved.symbol(symbol).shape.as_ref().map_or(&[][..], |shape| &shape.bounds);
-                let is_symbolic = |at: usize| bounds.get(at).is_none_or(|bounds| bounds.upper.is_none());
-                let are_symbolic = is_symbolic(at) && is_symbolic(beside);
-                let Some(slip) = self.kind_of_swap(statement, spec, [(at, one), (beside, other)]) else { continue };
+                let is_symbolic = |dimension: usize| bounds.get(dimension).is_none_or(|bounds| bounds.upper.is_none());
+                let are_symbolic = is_symbolic(first_dimension) && is_symbolic(second_dimension);
+                let Some(mutation) =
+                    self.kind_of_swap(statement, spec, [(first_dimension, first), (second_dimension, second)])
+                else {
+                    continue;
+                };
                 if !are_symbolic {
                     continue;
                 }
-                let edits = vec![(range(one.span), others.to_owned()), (range(other.span), text.to_owned())];
-                self.found.push((slip, edits));
+                let edits = vec![(range(first.span), second_text.to_owned()), (range(second.span), text.to_owned())];
+                self.found.push((mutation, edits));
             }
         }
     }
 
-    fn kind_of_swap(&self, of: StatementId, spec: &ArraySpec, swapped: [(usize, &Expression); 2]) -> Option<Slip> {
-        let loops = swapped.map(|(_, subscript)| self.counting(of, subscript));
+    fn kind_of_swap(
+        &self,
+        statement: StatementId,
+        spec: &ArraySpec,
+        swapped: [(usize, &Expression); 2],
+    ) -> Option<Slip> {
+        let loops = swapped.map(|(_, subscript)| self.counting(statement, subscript));
         let are_counted = loops.iter().all(Option::is_some);
-        let dimensions = swapped.map(|(at, _)| &spec.dimensions[at]);
+        let dimensions = swapped.map(|(dimension, _)| &spec.dimensions[dimension]);
         match dimensions {
-            [DimensionSpec::Explicit(_, one), DimensionSpec::Explicit(_, other)] => {
-                let texts = [one, other].map(|of| self.text(of.span).to_ascii_lowercase());
+            [DimensionSpec::Explicit(_, first_upper), DimensionSpec::Explicit(_, second_upper)] => {
+                let texts = [first_upper, second_upper].map(|bound| self.text(bound.span).to_ascii_lowercase());
                 let mut pairs = loops.iter().zip(dimensions);
-                let are_whole = pairs.all(|(of, dimension)| of.is_some_and(|of| self.is_whole(of, dimension)));
-                let slip = match are_whole {
-                    true if self.is_tested(of) => Slip::SwapTested,
+                let are_whole = pairs.all(|(loop_bounds, dimension)| {
+                    loop_bounds.is_some_and(|loop_bounds| self.is_whole(loop_bounds, dimension))
+                });
+                let mutation = match are_whole {
+                    true if self.is_tested(statement) => Slip::SwapTested,
                     true => Slip::SwapWhole,
                     false if are_counted => Slip::SwapPart,
                     false => Slip::SwapOther,
                 };
-                (texts[0] != texts[1]).then_some(slip)
+                (texts[0] != texts[1]).then_some(mutation)
             }
             [DimensionSpec::Colon(_), DimensionSpec::Colon(_)] => are_counted.then_some(Slip::SwapDeferred),
             _ => None,
@@ -248,14 +262,15 @@ impl<'t> Subject<'t> {
     /// The constructs around a statement, from the innermost one outward.
     fn constructs(&self, statement: StatementId) -> impl Iterator<Item = &'t Construct> {
         let tree = self.tree;
-        let around = std::iter::successors(tree.construct_of[statement], |&of| tree.constructs[of].parent);
-        around.map(|construct| &tree.constructs[construct])
+        let enclosing_constructs =
+            std::iter::successors(tree.construct_of[statement], |&construct| tree.constructs[construct].parent);
+        enclosing_constructs.map(|construct| &tree.constructs[construct])
     }
 
     /// Returns whether a statement is inside a construct other than a loop.
     fn is_tested(&self, statement: StatementId) -> bool {
-        let is_loop = |of: &Construct| {
-            of.headers.first().is_some_and(|&header| {
+        let is_loop = |construct: &Construct| {
+            construct.headers.first().is_some_and(|&header| {
                 let kind = &self.tree.statements[header].kind;
                 matches!(kind, StatementKind::Do { control: DoControl::Counted { .. }, .. })
             })
@@ -268,7 +283,8 @@ impl<'t> Subject<'t> {
     fn counting(&self, statement: StatementId, expression: &Expression) -> Option<[&'t Expression; 2]> {
         let mut headers = self.constructs(statement).filter_map(|construct| construct.headers.first());
         let text = self.text(expression.span).to_ascii_lowercase();
-        let words: BTreeSet<&str> = text.split(|one: char| !one.is_alphanumeric() && one != '_').collect();
+        let words: BTreeSet<&str> =
+            text.split(|character: char| !character.is_alphanumeric() && character != '_').collect();
         headers.find_map(|&header| match &self.tree.statements[header].kind {
             StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } => {
                 let name = variable.as_name()?;
@@ -286,8 +302,10 @@ impl<'t> Subject<'t> {
             if text.parse::<i64>().is_ok_and(|number| number.abs() <= 4) {
                 return (String::new(), true);
             }
-            let at = text.rfind(['+', '-']).filter(|&at| text[at + 1..].parse::<i64>().is_ok_and(|number| number <= 4));
-            (at.map_or(text.as_str(), |at| &text[..at]).to_owned(), false)
+            let sign_position = text
+                .rfind(['+', '-'])
+                .filter(|&position| text[position + 1..].parse::<i64>().is_ok_and(|number| number <= 4));
+            (sign_position.map_or(text.as_str(), |position| &text[..position]).to_owned(), false)
         };
         let lower = lower.as_ref().map_or((String::new(), true), without_border);
         lower == without_border(first) && without_border(upper) == without_border(last)
@@ -298,18 +316,18 @@ impl<'t> Subject<'t> {
         let [part] = procedure.parts.as_slice() else { return };
         let Some(extents) = self.procedures.get(self.tree.names.text(part.name.name)) else { return };
         let items = part.lists.iter().flat_map(|list| &list.items).zip(extents);
-        let of_extents: Vec<&Expression> = items
+        let extent_arguments: Vec<&Expression> = items
             .filter(|(item, is_extent)| **is_extent && item.keyword.is_none())
             .filter_map(|(item, _)| item.expression())
             .collect();
-        for pair in of_extents.windows(2) {
-            let [one, other] = [pair[0].span, pair[1].span];
-            let texts = [one, other].map(|span| self.text(span).to_owned());
-            if texts[0].eq_ignore_ascii_case(&texts[1]) || !self.is_plain(one) || !self.is_plain(other) {
+        for pair in extent_arguments.windows(2) {
+            let [first, second] = [pair[0].span, pair[1].span];
+            let texts = [first, second].map(|span| self.text(span).to_owned());
+            if texts[0].eq_ignore_ascii_case(&texts[1]) || !self.is_plain(first) || !self.is_plain(second) {
                 continue;
             }
-            let [text, others] = texts;
-            self.found.push((Slip::Extents, vec![(range(one), others), (range(other), text)]));
+            let [text, second_text] = texts;
+            self.found.push((Slip::Extents, vec![(range(first), second_text), (range(second), text)]));
         }
     }
 }
@@ -351,8 +369,8 @@ impl<'p> Sessions<'p> {
     fn told(session: &Session<'p, Shapes>, path: &Path, bytes: &[u8]) -> Told {
         let view = session.project().view(path, bytes);
         let findings = session.analyse(&view).findings.into_iter();
-        let own = findings.filter(|finding| finding.rule.code.starts_with('A'));
-        own.map(|finding| (finding.location.start.line, finding.rule.code, finding.message)).collect()
+        let shape_findings = findings.filter(|finding| finding.rule.code.starts_with('A'));
+        shape_findings.map(|finding| (finding.location.start.line, finding.rule.code, finding.message)).collect()
     }
 }
 
@@ -360,42 +378,42 @@ impl<'p> Sessions<'p> {
 fn try_file(
     sessions: &Sessions<'_>,
     path: &Path,
-    every: usize,
+    sampling_interval: usize,
     turn: &mut BTreeMap<Slip, usize>,
     shares: &mut BTreeMap<Slip, Shares>,
 ) {
     let Ok(bytes) = std::fs::read(path) else { return };
     let view = sessions.plain.project().view(path, bytes.as_slice());
-    let slips = Subject::new(&view, &bytes).slips();
-    let wanted: Vec<(Slip, Edits)> = slips
+    let mutants = Subject::new(&view, &bytes).slips();
+    let sampled_mutants: Vec<(Slip, Edits)> = mutants
         .into_iter()
-        .filter(|(slip, _)| is_asked(*slip))
-        .filter(|(slip, _)| {
-            let turn = turn.entry(*slip).or_default();
+        .filter(|(mutation, _)| is_asked(*mutation))
+        .filter(|(mutation, _)| {
+            let turn = turn.entry(*mutation).or_default();
             *turn += 1;
-            turn.is_multiple_of(every)
+            turn.is_multiple_of(sampling_interval)
         })
         .collect();
-    if wanted.is_empty() {
+    if sampled_mutants.is_empty() {
         return;
     }
     let before = Sessions::told(&sessions.plain, path, &bytes);
     let possible_before = Sessions::told(&sessions.possible, path, &bytes);
-    for (slip, edits) in wanted {
+    for (mutation, edits) in sampled_mutants {
         let text = replaced(&bytes, edits.iter().map(|(range, text)| (range.clone(), text.as_str())));
         let after = Sessions::told(&sessions.plain, path, &text);
         let is_found = !after.is_subset(&before);
         let is_possible = is_found || !Sessions::told(&sessions.possible, path, &text).is_subset(&possible_before);
-        let of_slip = shares.entry(slip).or_default();
-        of_slip.tried += 1;
-        of_slip.found += usize::from(is_found);
-        of_slip.possible += usize::from(is_possible);
+        let counts = shares.entry(mutation).or_default();
+        counts.tried += 1;
+        counts.found += usize::from(is_found);
+        counts.possible += usize::from(is_possible);
         if !is_found && std::env::var_os("CAMFORT_SHOW").is_some() {
             let line = bytes[..edits[0].0.start].iter().filter(|&&byte| byte == b'\n').count();
-            let all = String::from_utf8_lossy(&text);
-            let shown = all.lines().nth(line).unwrap_or_default().trim().to_owned();
+            let mutated_source = String::from_utf8_lossy(&text);
+            let line_text = mutated_source.lines().nth(line).unwrap_or_default().trim().to_owned();
             println!(
-                "{}:{} {slip:?}{}: {shown}",
+                "{}:{} {mutation:?}{}: {line_text}",
                 path.display(),
                 line + 1,
                 if is_possible { " (possible)" } else { "" }
@@ -407,21 +425,21 @@ fn try_file(
 #[test]
 fn slips_are_found() {
     let folder = std::env::var_os("CAMFORT_SLIPS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
-    let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(6);
+    let sampling_interval = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(6);
     let files = round_inputs(fortran_files(&folder));
     let project = Project::load(&files, SourceOptions::default());
     let sessions = Sessions::new(&project);
     let (mut turn, mut shares) = (BTreeMap::new(), BTreeMap::new());
     for path in &files {
-        try_file(&sessions, path, every, &mut turn, &mut shares);
+        try_file(&sessions, path, sampling_interval, &mut turn, &mut shares);
     }
     println!("| slip | there | tried | found | with --possible |\n|---|---|---|---|---|");
-    let percent = |count: usize, of: usize| 100.0 * count as f64 / of.max(1) as f64;
-    for (slip, Shares { tried, found, possible }) in &shares {
-        println!("| {slip:?} | {} | {tried} | {found} | {possible} |", turn[slip]);
+    let percent = |count: usize, total: usize| 100.0 * count as f64 / total.max(1) as f64;
+    for (mutation, Shares { tried: tried_count, found: found_count, possible }) in &shares {
+        println!("| {mutation:?} | {} | {tried_count} | {found_count} | {possible} |", turn[mutation]);
     }
-    let of = |slip: Slip| shares.get(&slip).copied().unwrap_or_default();
-    let (swaps, wider) = (of(Slip::SwapWhole), of(Slip::LoopWider));
+    let counts_for = |mutation: Slip| shares.get(&mutation).copied().unwrap_or_default();
+    let (swaps, wider) = (counts_for(Slip::SwapWhole), counts_for(Slip::LoopWider));
     if !IS_LONG_ROUND {
         return assert!(wider.found > 0, "{wider:?}");
     }

@@ -37,14 +37,14 @@ fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
 
 /// Returns the file, line and rule of each new finding.
 fn new_findings(folder: &Folder, command: &str, path: &str) -> Vec<String> {
-    let ran = folder.run(&[command, "--format", "json", "--since", "HEAD", path]);
-    let document: serde_json::Value = serde_json::from_str(&ran.output).expect(&ran.notes);
+    let outcome = folder.run(&[command, "--format", "json", "--since", "HEAD", path]);
+    let document: serde_json::Value = serde_json::from_str(&outcome.output).expect(&outcome.notes);
     let describe = |finding: &serde_json::Value| {
         let text = |name: &str| finding[name].as_str().unwrap().to_owned();
         format!("{}:{} {}", text("path"), finding["span"]["start"]["line"], text("code"))
     };
     let findings: Vec<String> = document["findings"].as_array().unwrap().iter().map(describe).collect();
-    assert_eq!(ran.status, i32::from(!findings.is_empty()), "{}", ran.notes);
+    assert_eq!(outcome.status, i32::from(!findings.is_empty()), "{}", outcome.notes);
     findings
 }
 
@@ -67,8 +67,8 @@ fn the_cause_of_a_new_finding_may_be_on_any_line_of_any_file() {
 
 #[test]
 fn the_base_revision_has_the_modules_of_files_that_were_moved() {
-    let wrong = SLOPE.replace("include 'step.inc'", "integer, parameter :: step = 2");
-    let folder = committed(&[("src/a.f90", &wrong), ("lib/grid.f90", GRID)]);
+    let faulty_source = SLOPE.replace("include 'step.inc'", "integer, parameter :: step = 2");
+    let folder = committed(&[("src/a.f90", &faulty_source), ("lib/grid.f90", GRID)]);
     git(&folder, ".", &["mv", "lib/grid.f90", "src/grid.f90"], "");
     assert_eq!(folder.run(&["check", "src"]).status, 1);
     assert!(new_findings(&folder, "check", "src").is_empty());
@@ -80,7 +80,7 @@ fn the_added_one_of_two_equal_findings_is_reported() {
     assert!(new_findings(&folder, "shapes", "a.f90").is_empty());
     edit(&folder, "a.f90", "  read", "  a(4) = 0\n  read");
     let findings = new_findings(&folder, "shapes", "a.f90");
-    assert!(matches!(&findings[..], [only] if only.starts_with("a.f90:3 A")), "{findings:?}");
+    assert!(matches!(&findings[..], [finding] if finding.starts_with("a.f90:3 A")), "{findings:?}");
 }
 
 #[test]
@@ -111,8 +111,8 @@ fn a_partial_clone_may_lack_files_that_are_not_read() {
     git(&folder, ".", &["clone", "--quiet", "--filter=blob:none", "--sparse", &origin, "clone"], "");
     git(&folder, "clone", &["sparse-checkout", "set", "src"], "");
     for arguments in [["lint", "--since", "HEAD", "src"], ["guard", "--base", "HEAD", "src"]] {
-        let ran = folder.run_in("clone", &arguments);
-        assert_eq!(ran.status, 0, "{arguments:?}: {}", ran.notes);
+        let outcome = folder.run_in("clone", &arguments);
+        assert_eq!(outcome.status, 0, "{arguments:?}: {}", outcome.notes);
     }
 }
 

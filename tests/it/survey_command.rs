@@ -45,43 +45,46 @@ fn help_is_as_documented() {
 #[test]
 fn the_small_study_has_the_tables_that_were_counted_by_hand() {
     let folder = root().join("tests/fixtures/study");
-    let here = Folder::with(&[]);
-    let ran = here.run(&["survey", "--format", "csv", &folder.display().to_string()]);
-    assert_eq!((ran.status, ran.notes.as_str()), (0, "1 file, 51 lines; 100 % analysed\n"));
-    let mut found = String::from("table,row,count\n");
-    for line in ran.output.lines().skip(1) {
+    let working_folder = Folder::with(&[]);
+    let outcome = working_folder.run(&["survey", "--format", "csv", &folder.display().to_string()]);
+    assert_eq!((outcome.status, outcome.notes.as_str()), (0, "1 file, 51 lines; 100 % analysed\n"));
+    let mut actual = String::from("table,row,count\n");
+    for line in outcome.output.lines().skip(1) {
         // package,table,row,count,whole,percent: the numbers hold no commas.
         let (front, _percent) = line.rsplit_once(',').unwrap();
         let (front, _whole) = front.rsplit_once(',').unwrap();
         let row = front.strip_prefix("study,").unwrap();
         if !row.ends_with(",0") {
-            found += &format!("{row}\n");
+            actual += &format!("{row}\n");
         }
     }
     let expected = fs::read_to_string(folder.join("expected.csv")).unwrap();
-    let (found, expected) = (counts(&found), counts(&expected));
-    assert_eq!(found, expected);
+    let (actual, expected) = (counts(&actual), counts(&expected));
+    assert_eq!(actual, expected);
 }
 
 #[test]
 fn people_get_text() {
     let folder = two_packages();
-    let ran = folder.run(&["survey", "one", "two"]);
+    let outcome = folder.run(&["survey", "one", "two"]);
     assert_eq!(
-        (ran.status, ran.notes.as_str()),
+        (outcome.status, outcome.notes.as_str()),
         (0, "4 files, 25 lines; 96 % analysed (1 line could not be parsed)\n")
     );
-    insta::assert_snapshot!("survey_full", ran.output);
-    let each = folder.run(&["survey", "--each", "one", "two"]).output;
-    assert!(each.contains("\n== one ==\n") && each.contains("\n== all packages ==\n"), "{each}");
+    insta::assert_snapshot!("survey_full", outcome.output);
+    let per_package_output = folder.run(&["survey", "--each", "one", "two"]).output;
+    assert!(
+        per_package_output.contains("\n== one ==\n") && per_package_output.contains("\n== all packages ==\n"),
+        "{per_package_output}"
+    );
 }
 
 #[test]
 fn rows_add_up_and_percentages_are_of_the_same_whole() {
     let folder = two_packages();
     let corpus = root().join("corpus/examples").display().to_string();
-    let ran = folder.run(&["survey", "--format", "json", "one", "two", &corpus]);
-    let study: serde_json::Value = serde_json::from_str(&ran.output).unwrap();
+    let outcome = folder.run(&["survey", "--format", "json", "one", "two", &corpus]);
+    let study: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
     let packages = study["packages"].as_array().unwrap();
     assert_eq!(packages.len(), 3);
     for counts in packages.iter().chain([&study["total"]]) {
@@ -90,8 +93,8 @@ fn rows_add_up_and_percentages_are_of_the_same_whole() {
             let total = table["total"].as_u64().unwrap();
             assert_eq!(rows.iter().map(|row| row["count"].as_u64().unwrap()).sum::<u64>(), total, "{}", table["id"]);
             match table["counts"].as_str().unwrap() {
-                whole @ ("computations" | "assignments") => assert_eq!(counts[whole].as_u64(), Some(total)),
-                whole => assert_eq!(whole, "specifications"),
+                total_kind @ ("computations" | "assignments") => assert_eq!(counts[total_kind].as_u64(), Some(total)),
+                total_kind => assert_eq!(total_kind, "specifications"),
             }
             for row in rows {
                 let exact = 100.0 * row["count"].as_f64().unwrap() / (total.max(1) as f64);
@@ -110,8 +113,8 @@ fn the_document_is_as_its_schema_says() {
     let folder = two_packages();
     let schema = fs::read_to_string(root().join("docs/schemas/survey.schema.json")).unwrap();
     let schema: serde_json::Value = serde_json::from_str(&schema).unwrap();
-    let ran = folder.run(&["survey", "--format", "json", "one", "two"]);
-    let study: serde_json::Value = serde_json::from_str(&ran.output).unwrap();
+    let outcome = folder.run(&["survey", "--format", "json", "one", "two"]);
+    let study: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
     let validator = jsonschema::validator_for(&schema).unwrap();
     let errors: Vec<String> = validator.iter_errors(&study).map(|error| error.to_string()).collect();
     assert!(errors.is_empty(), "{errors:?}");
@@ -126,12 +129,12 @@ fn packages_are_the_directories_that_are_named() {
         ("other/one/kernel.f90", KERNEL),
     ]);
     let packages = |arguments: &[&str]| {
-        let all = [&["survey", "--format", "json"], arguments].concat();
-        let study: serde_json::Value = serde_json::from_str(&folder.run(&all).output).unwrap();
+        let command_line = [&["survey", "--format", "json"], arguments].concat();
+        let study: serde_json::Value = serde_json::from_str(&folder.run(&command_line).output).unwrap();
         let packages = study["packages"].as_array().unwrap().iter();
-        let named =
+        let summaries =
             packages.map(|package| format!("{} {}", package["name"].as_str().unwrap(), package["sizes"]["files"]));
-        named.collect::<Vec<_>>()
+        summaries.collect::<Vec<_>>()
     };
     assert_eq!(packages(&["all"]), ["all 2"]);
     assert_eq!(packages(&["--packages", "all"]), ["one 1", "two 1"]);
@@ -147,20 +150,20 @@ fn partial_results_add_up_to_the_whole() {
     let folder = two_packages();
     let corpus = root().join("corpus/examples").display().to_string();
     let paths = ["one", "two", corpus.as_str()];
-    let whole = folder.run(&[&["survey", "--format", "json"], &paths[..]].concat()).output;
+    let unsplit_output = folder.run(&[&["survey", "--format", "json"], &paths[..]].concat()).output;
     for part in ["1/3", "2/3", "3/3"] {
         let file = format!("{}.jsonl", &part[..1]);
         let arguments = [&["survey", "--partial", &file, "--share", part], &paths[..]].concat();
         assert_eq!(folder.run(&arguments).status, 0);
     }
     let merged = folder.run(&["survey", "merge", "--format", "json", "1.jsonl", "2.jsonl", "3.jsonl"]);
-    assert_eq!((merged.output, merged.notes.as_str()), (whole.clone(), ""));
+    assert_eq!((merged.output, merged.notes.as_str()), (unsplit_output.clone(), ""));
     // Split by package, and merge in another order and in two steps.
     for (path, file) in paths.iter().zip(["a", "b", "c"]) {
         folder.run(&["survey", "--partial", file, path]);
     }
     folder.run(&["survey", "merge", "--partial", "cb", "c", "b"]);
-    assert_eq!(folder.run(&["survey", "merge", "--format", "json", "cb", "a"]).output, whole);
+    assert_eq!(folder.run(&["survey", "merge", "--format", "json", "cb", "a"]).output, unsplit_output);
 }
 
 #[test]
@@ -182,21 +185,22 @@ fn a_file_in_two_partial_results_is_reported_and_counted_once() {
 #[test]
 fn an_interrupted_run_goes_on() {
     let folder = two_packages();
-    let whole = folder.run(&["survey", "--partial", "whole", "one", "two"]);
+    let uninterrupted_run = folder.run(&["survey", "--partial", "whole", "one", "two"]);
     let noted = folder.text("whole");
     assert_eq!(noted.lines().count(), 5, "a header and four files");
     // Resuming gives the same result wherever the file was cut off.
     for length in (0..noted.len()).step_by(97) {
         fs::write(folder.path("cut"), &noted[..length]).unwrap();
-        let again = folder.run(&["survey", "--partial", "cut", "one", "two"]);
-        assert_eq!((again.status, &again.output), (0, &whole.output), "cut at {length}");
-        let done = noted[..length].lines().count().saturating_sub(2);
-        let note = match done {
+        let resumed_run = folder.run(&["survey", "--partial", "cut", "one", "two"]);
+        assert_eq!((resumed_run.status, &resumed_run.output), (0, &uninterrupted_run.output), "cut at {length}");
+        let completed_files = noted[..length].lines().count().saturating_sub(2);
+        let note = match completed_files {
             0 => String::new(),
             1 => "1 file already done\n".to_owned(),
-            _ => format!("{done} files already done\n"),
+            _ => format!("{completed_files} files already done\n"),
         };
-        let notes: String = again.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed")).collect();
+        let notes: String =
+            resumed_run.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed")).collect();
         assert_eq!(notes, note, "cut at {length}");
         let mut lines: Vec<String> = folder.text("cut").lines().map(str::to_owned).collect();
         let mut expected: Vec<&str> = noted.lines().collect();
@@ -213,9 +217,9 @@ fn a_file_that_is_not_a_partial_result_is_left_alone() {
     fs::write(folder.path("short.txt"), "my").unwrap();
     for file in ["notes.txt", "short.txt", "one/kernel.f90"] {
         let before = folder.text(file);
-        let ran = folder.run(&["survey", "--partial", file, "one"]);
-        assert_eq!((ran.status, ran.output.as_str()), (2, ""), "{file}");
-        assert!(ran.notes.contains("not a partial results file of `camfort-rs survey`"), "{}", ran.notes);
+        let outcome = folder.run(&["survey", "--partial", file, "one"]);
+        assert_eq!((outcome.status, outcome.output.as_str()), (2, ""), "{file}");
+        assert!(outcome.notes.contains("not a partial results file of `camfort-rs survey`"), "{}", outcome.notes);
         assert_eq!(folder.text(file), before);
         assert_eq!(folder.run(&["survey", "merge", file]).status, 2);
     }
@@ -224,8 +228,8 @@ fn a_file_that_is_not_a_partial_result_is_left_alone() {
     let mut lines: Vec<String> = folder.text("a").lines().map(|line| format!("{line}\n")).collect();
     lines[1] = "{}\n".to_owned();
     fs::write(folder.path("a"), lines.concat()).unwrap();
-    let ran = folder.run(&["survey", "merge", "a"]);
-    assert!(ran.status == 2 && ran.notes.contains("line 2 is not a valid record"), "{}", ran.notes);
+    let outcome = folder.run(&["survey", "merge", "a"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("line 2 is not a valid record"), "{}", outcome.notes);
 }
 
 #[test]
@@ -233,17 +237,17 @@ fn results_of_other_options_are_not_added() {
     let folder = two_packages();
     folder.run(&["survey", "--partial", "a", "one"]);
     folder.run(&["survey", "--partial", "b", "--paper", "two"]);
-    let ran = folder.run(&["survey", "merge", "a", "b"]);
-    assert_eq!((ran.status, ran.output.as_str()), (2, ""));
-    assert!(ran.notes.contains("paper true") && ran.notes.contains("paper false"), "{}", ran.notes);
+    let outcome = folder.run(&["survey", "merge", "a", "b"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (2, ""));
+    assert!(outcome.notes.contains("paper true") && outcome.notes.contains("paper false"), "{}", outcome.notes);
     assert_eq!(folder.run(&["survey", "--partial", "a", "--paper", "two"]).status, 2);
     // Per-file settings count as options too.
     fs::write(folder.path("camfort.toml"), "[[files]]\nglob = \"*.f90\"\nform = \"free\"\ndefine = [\"N=2\"]\n")
         .unwrap();
     folder.run(&["survey", "--partial", "c", "one"]);
-    let ran = folder.run(&["survey", "merge", "a", "c"]);
-    assert_eq!((ran.status, ran.output.as_str()), (2, ""));
-    assert!(ran.notes.contains("files *.f90: form Free -D N=2"), "{}", ran.notes);
+    let outcome = folder.run(&["survey", "merge", "a", "c"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (2, ""));
+    assert!(outcome.notes.contains("files *.f90: form Free -D N=2"), "{}", outcome.notes);
 }
 
 #[test]
@@ -251,28 +255,32 @@ fn a_changed_file_asks_for_a_new_partial_result() {
     let folder = two_packages();
     folder.run(&["survey", "--partial", "a", "one"]);
     fs::write(folder.path("one/kernel.f90"), SUM).unwrap();
-    let ran = folder.run(&["survey", "--partial", "a", "one"]);
-    assert_eq!(ran.status, 2);
-    assert!(ran.notes.contains("'kernel.f90' in package 'one' has changed since"), "{}", ran.notes);
+    let outcome = folder.run(&["survey", "--partial", "a", "one"]);
+    assert_eq!(outcome.status, 2);
+    assert!(outcome.notes.contains("'kernel.f90' in package 'one' has changed since"), "{}", outcome.notes);
 }
 
 #[test]
 fn usage_errors_and_missing_paths_are_reported() {
     let folder = two_packages();
-    for wrong in [&["survey", "--share", "3/2", "one"][..], &["survey", "--share", "0/2", "one"], &["survey", "merge"]]
+    for arguments in
+        [&["survey", "--share", "3/2", "one"][..], &["survey", "--share", "0/2", "one"], &["survey", "merge"]]
     {
-        let ran = folder.run(wrong);
-        assert_eq!((ran.status, ran.output.as_str()), (2, ""), "{wrong:?}");
+        let outcome = folder.run(arguments);
+        assert_eq!((outcome.status, outcome.output.as_str()), (2, ""), "{arguments:?}");
     }
-    let ran = folder.run(&["survey", "nowhere", "one"]);
-    assert_eq!(ran.status, 2);
-    assert!(ran.notes.contains("error: Cannot read 'nowhere': No such file or directory"), "{}", ran.notes);
-    assert!(ran.output.contains("  one "), "{}", ran.output);
+    let outcome = folder.run(&["survey", "nowhere", "one"]);
+    assert_eq!(outcome.status, 2);
+    assert!(outcome.notes.contains("error: Cannot read 'nowhere': No such file or directory"), "{}", outcome.notes);
+    assert!(outcome.output.contains("  one "), "{}", outcome.output);
     let empty = Folder::with(&[("doc/readme.md", "")]);
-    let ran = empty.run(&["survey", "doc"]);
-    assert_eq!((ran.status, ran.notes.as_str()), (0, "warning: no Fortran file found\n"));
-    let written = folder.run(&["survey", "--output", "tables.txt", "one"]);
-    assert_eq!((written.output.as_str(), folder.text("tables.txt")), ("", folder.run(&["survey", "one"]).output));
+    let outcome = empty.run(&["survey", "doc"]);
+    assert_eq!((outcome.status, outcome.notes.as_str()), (0, "warning: no Fortran file found\n"));
+    let output_file_run = folder.run(&["survey", "--output", "tables.txt", "one"]);
+    assert_eq!(
+        (output_file_run.output.as_str(), folder.text("tables.txt")),
+        ("", folder.run(&["survey", "one"]).output)
+    );
 }
 
 /// The page loads no other resources, and names in it are escaped.
@@ -308,10 +316,11 @@ fn every_number_of_the_page_leads_to_code() {
     assert!(title.ends_with(", camfort-rs survey --format html one two"), "{title}");
     let data = page.split_once("id=\"data\">").unwrap().1.split_once("</script>").unwrap().0;
     let data: serde_json::Value = serde_json::from_str(data).unwrap();
-    let places = data["places"].as_array().unwrap();
-    let is_in = |place: &serde_json::Value, row: &str, package: Option<&str>| {
-        let own = &data["files"][place[0].as_u64().unwrap() as usize][0];
-        package.is_none_or(|package| own == package) && place[3].as_array().unwrap().contains(&row.parse().unwrap())
+    let samples = data["places"].as_array().unwrap();
+    let is_in_row = |sample: &serde_json::Value, row: &str, package: Option<&str>| {
+        let sample_package = &data["files"][sample[0].as_u64().unwrap() as usize][0];
+        package.is_none_or(|package| sample_package == package)
+            && sample[3].as_array().unwrap().contains(&row.parse().unwrap())
     };
     let buttons = page.split("data-row=\"").skip(1).map(|rest| rest.split_once('>').unwrap().0);
     let mut count = 0;
@@ -319,12 +328,12 @@ fn every_number_of_the_page_leads_to_code() {
     for button in buttons.filter(|button| button.contains('"')) {
         let (row, rest) = button.split_once('"').unwrap();
         let package = rest.split_once("data-package=\"").map(|(_, rest)| rest.trim_end_matches('"'));
-        assert!(places.iter().any(|place| is_in(place, row, package)), "{row} {package:?}");
+        assert!(samples.iter().any(|sample| is_in_row(sample, row, package)), "{row} {package:?}");
         count += 1;
     }
     assert!(count > 50, "{count}");
-    assert_eq!(data["files"][places[0][0].as_u64().unwrap() as usize], serde_json::json!(["one", "deep/sum.f90"]));
-    assert_eq!((&places[0][1], &places[0][2]), (&6.into(), &"a".into()));
+    assert_eq!(data["files"][samples[0][0].as_u64().unwrap() as usize], serde_json::json!(["one", "deep/sum.f90"]));
+    assert_eq!((&samples[0][1], &samples[0][2]), (&6.into(), &"a".into()));
     folder.run(&["survey", "--partial", "p.jsonl", "one"]);
     let page = folder.run(&["survey", "merge", "--format", "html", "p.jsonl"]).output;
     assert!(page.contains("Partial results hold counts") && !page.contains("data-row=\""));

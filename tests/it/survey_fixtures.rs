@@ -28,7 +28,7 @@ fn fixtures() -> Vec<PathBuf> {
 fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, String> {
     let category = row.category;
     let or_dash = |name: Option<&str>| name.unwrap_or("-").to_owned();
-    let yes = |is: bool| if is { "yes" } else { "no" }.to_owned();
+    let yes_or_no = |is_true: bool| if is_true { "yes" } else { "no" }.to_owned();
     let first = row.specifications.first();
     let facts = [
         ("left", category.left.name().to_owned()),
@@ -37,7 +37,7 @@ fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, Stri
         ("position", or_dash(category.position.map(Position::name))),
         ("reuse", or_dash(category.reuse.map(Reuse::name))),
         ("relation", or_dash(category.relation.map(Relation::name))),
-        ("relativised", yes(category.relativised)),
+        ("relativised", yes_or_no(category.relativised)),
         ("dims", row.dimensionality.to_string()),
         ("refs", row.subscripts.to_string()),
         ("flow", assignment.flow_length.to_string()),
@@ -46,7 +46,7 @@ fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, Stri
         ("action", or_dash(first.map(|class| class.action.name()))),
         ("products", or_dash(first.map(|class| class.products.to_string()).as_deref())),
         ("sums", or_dash(first.map(|class| class.sums.to_string()).as_deref())),
-        ("hole", or_dash(first.map(|class| yes(class.has_hole)).as_deref())),
+        ("hole", or_dash(first.map(|class| yes_or_no(class.has_hole)).as_deref())),
     ];
     facts.into_iter().map(|(key, value)| (key, value.replace(' ', "_"))).collect()
 }
@@ -69,39 +69,43 @@ fn check(path: &Path) -> Vec<String> {
     let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
     let paper = lines.first() == Some(&"! --paper");
     let survey = analyse::<Survey>(&project.view(path, text.as_bytes()), SurveyOptions { paper });
-    let mut wrong = Vec::new();
-    let mut met = 0;
+    let mut mismatches = Vec::new();
+    let mut matched_marks = 0;
     for assignment in &survey.assignments {
-        let stated = stated(&lines, assignment.line);
-        met += stated.len();
+        let marks = stated(&lines, assignment.line);
+        matched_marks += marks.len();
         let arrays: Vec<&str> = assignment.arrays.iter().map(|row| row.array.as_str()).collect();
-        let mut expected: Vec<&str> = stated.keys().copied().collect();
-        expected.sort_by_key(|array| arrays.iter().position(|other| other == array));
+        let mut expected: Vec<&str> = marks.keys().copied().collect();
+        expected.sort_by_key(|array| arrays.iter().position(|candidate| candidate == array));
         if arrays != expected {
-            wrong.push(format!("{}:{}: {arrays:?} are read, stated are {expected:?}", path.display(), assignment.line));
+            mismatches.push(format!(
+                "{}:{}: {arrays:?} are read, stated are {expected:?}",
+                path.display(),
+                assignment.line
+            ));
             continue;
         }
         for row in &assignment.arrays {
             let facts = facts(assignment, row);
-            for (key, value) in &stated[row.array.as_str()] {
+            for (key, value) in &marks[row.array.as_str()] {
                 if facts.get(key).map(String::as_str) != Some(*value) {
                     let line = assignment.line;
-                    wrong.push(format!("{}:{line}: {key}={value} stated of {facts:?}", path.display()));
+                    mismatches.push(format!("{}:{line}: {key}={value} stated of {facts:?}", path.display()));
                 }
             }
         }
     }
     let marked = lines.iter().filter(|line| line.trim().starts_with("!~ ")).count();
-    if met != marked {
-        wrong.push(format!("{}: {marked} statements, {met} stand above computations", path.display()));
+    if matched_marks != marked {
+        mismatches.push(format!("{}: {marked} statements, {matched_marks} stand above computations", path.display()));
     }
-    wrong
+    mismatches
 }
 
 #[test]
 fn classes_are_as_stated() {
-    let wrong: Vec<String> = fixtures().iter().flat_map(|path| check(path)).collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    let mismatches: Vec<String> = fixtures().iter().flat_map(|path| check(path)).collect();
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 
 /// Every class has a file that states it.
@@ -131,7 +135,7 @@ fn every_class_has_a_fixture() {
         // Use file names that every file system accepts.
         let parts = [("*", "product"), (" +", " sum"), ("+", "-and-"), (", ", "-"), (" ", "-")];
         let stem = parts.iter().fold(format!("{key}-{name}"), |stem, (from, to)| stem.replace(from, to));
-        let path = files.iter().find(|path| path.file_stem().is_some_and(|other| *other == *stem));
+        let path = files.iter().find(|path| path.file_stem().is_some_and(|file_stem| *file_stem == *stem));
         let text = std::fs::read_to_string(path.unwrap_or_else(|| panic!("no fixture {stem}"))).unwrap();
         let statement = format!(" {key}={}", name.replace(' ', "_"));
         assert!(text.split_whitespace().any(|word| word == statement.trim()), "{stem} does not state its class");
@@ -153,22 +157,26 @@ fn the_survey_agrees_with_inference() {
         let project = Project::load(std::slice::from_ref(&path), primary_only);
         let view = project.view(&path, bytes);
         // The survey has only DO variables and sections as origins.
-        let found = loop_computations(view.tree(), view.names(), false, &NoLibrary);
-        let inferred = infer(view.tree(), &found, InferenceOptions::default(), &DraftCache::default()).computations;
+        let array_computations = loop_computations(view.tree(), view.names(), false, &NoLibrary);
+        let inferred =
+            infer(view.tree(), &array_computations, InferenceOptions::default(), &DraftCache::default()).computations;
         let survey = analyse::<Survey>(&view, SurveyOptions::default());
         let roots: Vec<&Assignment> = survey.assignments.iter().filter(|assignment| assignment.is_root).collect();
         assert_eq!(roots.len(), inferred.len(), "{}", path.display());
         for (root, computation) in roots.iter().zip(&inferred) {
-            let reasons = |name: &str| computation.unspecified.iter().filter(|one| one.reason.name() == name).count();
+            let reasons = |name: &str| {
+                computation.unspecified.iter().filter(|unspecified| unspecified.reason.name() == name).count()
+            };
             for outcome in
                 SpecificationOutcome::all().filter(|outcome| matches!(outcome, SpecificationOutcome::Nothing(_)))
             {
-                let counted = root.arrays.iter().filter(|row| row.outcome == outcome).count();
-                assert_eq!(counted, reasons(outcome.name()), "{}:{}", path.display(), root.line);
+                let row_count = root.arrays.iter().filter(|row| row.outcome == outcome).count();
+                assert_eq!(row_count, reasons(outcome.name()), "{}:{}", path.display(), root.line);
             }
-            let specified: usize = computation.specifications.iter().map(|one| one.variables.len()).sum();
-            let counted: usize = root.arrays.iter().map(|row| row.specifications.len()).sum();
-            assert_eq!(counted, specified, "{}:{}", path.display(), root.line);
+            let specified: usize =
+                computation.specifications.iter().map(|specification| specification.variables.len()).sum();
+            let specification_count: usize = root.arrays.iter().map(|row| row.specifications.len()).sum();
+            assert_eq!(specification_count, specified, "{}:{}", path.display(), root.line);
         }
     }
 }
@@ -189,12 +197,12 @@ fn every_file_has_a_survey() {
         );
         assert!(counts.sizes.understood_files <= 1 && counts.sizes.physical_lines <= counts.sizes.raw_lines);
         for table in StudyTables::new(&counts).tables {
-            let whole = match table.whole {
+            let expected_total = match table.whole {
                 TableTotal::Computations => counts.computations(),
                 TableTotal::Assignments => counts.assignments,
                 TableTotal::Specifications => counts.specifications.values().sum(),
             };
-            assert_eq!(table.total, whole, "{} of {}", table.id, path.display());
+            assert_eq!(table.total, expected_total, "{} of {}", table.id, path.display());
         }
     }
 }

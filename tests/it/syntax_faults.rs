@@ -6,8 +6,8 @@ use crate::common::Folder;
 
 /// Returns the F001, F006 and F008 findings of `lint` as `file:line code severity`. A note also has its first reason.
 fn faults(files: &[(&str, &str)]) -> Vec<String> {
-    let ran = Folder::with(files).run(&["lint", "--select", "F001,F006,F008", "--format", "json"]);
-    let document: Value = serde_json::from_str(&ran.output).unwrap();
+    let outcome = Folder::with(files).run(&["lint", "--select", "F001,F006,F008", "--format", "json"]);
+    let document: Value = serde_json::from_str(&outcome.output).unwrap();
     let describe = |finding: &Value| {
         let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
         let reason = finding["reasons"][0].as_str().filter(|_| finding["severity"] == "note");
@@ -69,8 +69,9 @@ fn incomplete_and_foreign_text_gives_notes() {
 fn code_for_both_forms_may_leave_the_columns_of_fixed_form() {
     let continued = format!("{:72}&\n     &  2\n", "      x = 1 +");
     let too_long = format!("      x = (1 +{:58}2)\n", "");
-    for odd in ["     END IF\n".to_owned(), too_long + "      END IF\n"] {
-        let text = format!("      SUBROUTINE s(x)\n{continued}      IF (x.gt.0) THEN\n      x = 0\n{odd}      END\n");
+    for odd_lines in ["     END IF\n".to_owned(), too_long + "      END IF\n"] {
+        let text =
+            format!("      SUBROUTINE s(x)\n{continued}      IF (x.gt.0) THEN\n      x = 0\n{odd_lines}      END\n");
         assert_eq!(faults(&[("a.F", &text)]), [""; 0], "{text}");
     }
 }
@@ -101,8 +102,13 @@ fn unusual_directives_are_not_errors() {
 #[test]
 fn shapes_counts_syntax_errors_unless_they_are_selected() {
     let folder = Folder::with(&[("a.f90", "x = (\nend\n")]);
-    let ran = folder.run(&["shapes"]);
-    assert!(ran.output.is_empty() && ran.notes.contains("1 line could not be parsed"), "{}{}", ran.output, ran.notes);
+    let outcome = folder.run(&["shapes"]);
+    assert!(
+        outcome.output.is_empty() && outcome.notes.contains("1 line could not be parsed"),
+        "{}{}",
+        outcome.output,
+        outcome.notes
+    );
     assert!(folder.run(&["shapes", "--select", "F001"]).output.starts_with("warning[F001]"));
 }
 

@@ -17,8 +17,8 @@ end subroutine
 
 #[test]
 fn a_finding_shows_the_twin_and_the_correction() {
-    let ran = Folder::with(&[("a.f90", FLUXES)]).run(&["lint", "--select", "T"]);
-    insta::assert_snapshot!(ran.output);
+    let outcome = Folder::with(&[("a.f90", FLUXES)]).run(&["lint", "--select", "T"]);
+    insta::assert_snapshot!(outcome.output);
 }
 
 #[test]
@@ -32,30 +32,30 @@ fn the_fix_transposes_the_offsets_and_keeps_the_letter_case() {
 #[test]
 fn infer_reports_a_slip_and_still_annotates_the_statement() {
     let folder = Folder::with(&[("a.f90", FLUXES)]);
-    let ran = folder.run(&["infer", "a.f90"]);
-    assert!(ran.status == 0 && ran.output.contains("T001"), "{}", ran.output);
+    let outcome = folder.run(&["infer", "a.f90"]);
+    assert!(outcome.status == 0 && outcome.output.contains("T001"), "{}", outcome.output);
     assert_eq!(folder.text("a.f90").matches("!= stencil").count(), 4);
 }
 
 #[test]
 fn infer_reports_a_slip_in_an_inactive_branch() {
     let text = format!("subroutine other\nend\n#ifdef OCEAN\n{FLUXES}#endif\n");
-    let ran = Folder::with(&[("a.F90", &text)]).run(&["infer", "--report", "--format", "json", "a.F90"]);
-    assert!(ran.output.contains("T001"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.F90", &text)]).run(&["infer", "--report", "--format", "json", "a.F90"]);
+    assert!(outcome.output.contains("T001"), "{}", outcome.output);
 }
 
 #[test]
 fn infer_respects_an_allow_comment() {
     let allowed = FLUXES.replace("      fy(", "      ! camfort: allow(T001)\n      fy(");
-    let ran = Folder::with(&[("a.f90", &allowed)]).run(&["infer", "a.f90"]);
-    assert!(!ran.output.contains("T001"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.f90", &allowed)]).run(&["infer", "a.f90"]);
+    assert!(!outcome.output.contains("T001"), "{}", outcome.output);
 }
 
 #[test]
 fn a_subscript_that_is_written_through_another_scalar_gets_no_fix() {
     let clamped = FLUXES.replace("h(i-1,J)", "h(im,J)").replace("      fx(", "      im = max(i - 1, 1)\n      fx(");
-    let ran = Folder::with(&[("a.f90", &clamped)]).run(&["lint", "--select", "T"]);
-    assert!(ran.output.contains("T001") && !ran.output.contains("help"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.f90", &clamped)]).run(&["lint", "--select", "T"]);
+    assert!(outcome.output.contains("T001") && !outcome.output.contains("help"), "{}", outcome.output);
 }
 
 #[test]
@@ -66,8 +66,8 @@ fn one_slip_is_found_among_thousands_of_siblings() {
     };
     let lines: String = (1..=20_000).map(line).collect();
     let text = format!("subroutine add(total, sample, rate)\nreal :: total(*), sample(*), rate\n{lines}end\n");
-    let ran = Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "T", "--format", "concise"]);
-    assert!(ran.output.lines().count() == 1 && ran.output.contains("a.f90:9002:"), "{}", ran.output);
+    let outcome = Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "T", "--format", "concise"]);
+    assert!(outcome.output.lines().count() == 1 && outcome.output.contains("a.f90:9002:"), "{}", outcome.output);
 }
 
 /// Returns the report on four running sums, and the third sum after `--fix-code`. `NUMBER` in `line` stands for the

@@ -40,11 +40,11 @@ fn write_script(path: &Path, body: &str) {
 /// Returns each git on the search path, so that an old one is tested where it is installed.
 fn installed_gits() -> Vec<PathBuf> {
     let path = std::env::var_os("PATH").unwrap();
-    let mut gits: Vec<PathBuf> =
+    let mut executables: Vec<PathBuf> =
         std::env::split_paths(&path).filter_map(|directory| directory.join("git").canonicalize().ok()).collect();
-    gits.sort();
-    gits.dedup();
-    gits
+    executables.sort();
+    executables.dedup();
+    executables
 }
 
 /// Runs the commands that read a revision, with each git and without `GIT_NO_LAZY_FETCH`, which git 2.43 does not know.
@@ -60,9 +60,9 @@ fn read_revision_with_old_gits(folder: &Folder, directory: &str, path: &str) -> 
             let wrapper = format!("{locate}\nunset GIT_NO_LAZY_FETCH\nexec '{}' \"$@\"", real.display());
             write_script(&folder.path("bin/git"), &wrapper);
             for arguments in [["check", "--since", "main", path], ["guard", "--base", "main", path]] {
-                let ran = folder.command_in(directory, &arguments).env("PATH", &search_path).output().unwrap();
+                let outcome = folder.command_in(directory, &arguments).env("PATH", &search_path).output().unwrap();
                 assert!(!folder.path("ran").exists(), "{arguments:?} with {} ran the command", real.display());
-                messages.push(String::from_utf8(ran.stderr).unwrap());
+                messages.push(String::from_utf8(outcome.stderr).unwrap());
             }
         }
     }
@@ -108,8 +108,8 @@ fn a_committed_directory_is_not_taken_for_a_repository() {
 fn a_directory_cannot_replace_the_base_revision() {
     let folder = Folder::with(&[("src/a.f90", KERNEL), ("main/src/a.f90", KERNEL)]);
     commit_all(&folder, ".");
-    let ran = folder.run(&["guard", "--base", "main", "src"]);
-    assert!(ran.status == 2 && ran.notes.contains("both a path and a git revision"), "{}", ran.notes);
+    let outcome = folder.run(&["guard", "--base", "main", "src"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("both a path and a git revision"), "{}", outcome.notes);
     assert_eq!(folder.run(&["guard", "--base", "./main", "src"]).status, 0);
 }
 
@@ -147,8 +147,12 @@ fn no_command_writes_through_a_link_that_leaves_the_repository() {
     ] {
         for arguments in WRITERS {
             let folder = tree_with_links(links);
-            let ran = folder.run_in("clone", arguments);
-            assert!(ran.status == 2 && ran.notes.contains("symbolic link"), "{links:?} {arguments:?}: {}", ran.notes);
+            let outcome = folder.run_in("clone", arguments);
+            assert!(
+                outcome.status == 2 && outcome.notes.contains("symbolic link"),
+                "{links:?} {arguments:?}: {}",
+                outcome.notes
+            );
             assert_eq!([folder.text("home/a.f90"), folder.text("clone/.git/a.f90")], [KERNEL; 2]);
         }
     }
@@ -162,8 +166,8 @@ fn nothing_is_created_or_edited_in_a_linked_directory() {
             if !is_repository {
                 fs::remove_dir_all(folder.path("clone/.git")).unwrap();
             }
-            let ran = folder.run_in("clone", arguments);
-            assert!(ran.status == 2 && ran.notes.contains("symbolic link"), "{arguments:?}: {}", ran.notes);
+            let outcome = folder.run_in("clone", arguments);
+            assert!(outcome.status == 2 && outcome.notes.contains("symbolic link"), "{arguments:?}: {}", outcome.notes);
             assert_eq!(fs::read_dir(folder.path("home")).unwrap().count(), 1, "{arguments:?}");
             assert_eq!(folder.text("home/a.f90"), KERNEL);
         }

@@ -109,9 +109,13 @@ pub(crate) struct Share {
 
 /// Parses the value of `--share`. The error describes the valid values.
 fn share(text: &str) -> Result<Share, String> {
-    let numbers = text.split_once('/').and_then(|(number, of)| Some((number.parse::<usize>().ok()?, of.parse().ok()?)));
+    let numbers = text
+        .split_once('/')
+        .and_then(|(number, share_count)| Some((number.parse::<usize>().ok()?, share_count.parse().ok()?)));
     match numbers {
-        Some((number, of)) if (1..=of).contains(&number) => Ok(Share { number: number - 1, of }),
+        Some((number, share_count)) if (1..=share_count).contains(&number) => {
+            Ok(Share { number: number - 1, of: share_count })
+        }
         _ => Err("expected two numbers, such as 1/4".into()),
     }
 }

@@ -43,7 +43,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
     settings.report_refused(terminal);
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
-    let found = packages::find(&arguments.paths, arguments.packages, &exclusions)?;
+    let discovery = packages::find(&arguments.paths, arguments.packages, &exclusions)?;
     let driver = Driver::new(arguments.jobs)?;
     let analysis = SurveyOptions { paper: settings.stencils.paper };
     let row_file = row_file(&arguments.output)?;
@@ -53,12 +53,12 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         None => None,
     };
     let mut exit = Exit::Clean;
-    for (path, reason) in &found.unreadable {
+    for (path, reason) in &discovery.unreadable {
         terminal.note(&format!("error: Cannot read '{}': {reason}", path.display()));
         exit = Exit::Failure;
     }
-    let file_count = found.all.iter().map(|package| package.files.len()).sum();
-    if file_count == 0 && found.unreadable.is_empty() {
+    let file_count = discovery.all.iter().map(|package| package.files.len()).sum();
+    if file_count == 0 && discovery.unreadable.is_empty() {
         terminal.note("warning: no Fortran file found");
     }
     let mut run = SurveyRun {
@@ -73,7 +73,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         progress: Progress::new(2 * file_count, !arguments.quiet),
         file_count,
     };
-    for package in &found.all {
+    for package in &discovery.all {
         run.package(package)?;
     }
     run.progress.finish();
@@ -102,8 +102,8 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         terminal.note(&format!("{} already done", counted(results.skipped as usize, "file")));
     }
     if !arguments.output.format.is_rows() {
-        let places = arguments.partial.is_none().then_some(&run.places);
-        print(&study, &arguments.output, places, terminal)?;
+        let first_occurrences = arguments.partial.is_none().then_some(&run.places);
+        print(&study, &arguments.output, first_occurrences, terminal)?;
     }
     Ok(exit)
 }
@@ -148,7 +148,7 @@ fn merge(arguments: &MergeArguments, terminal: &mut Terminal) -> anyhow::Result<
 fn print(
     study: &Study,
     output: &SurveyOutput,
-    places: Option<&FirstOccurrences>,
+    first_occurrences: Option<&FirstOccurrences>,
     terminal: &mut Terminal,
 ) -> anyhow::Result<()> {
     let extent = match (output.summary, output.each) {
@@ -157,7 +157,7 @@ fn print(
         (false, false) => LevelOfDetail::Whole,
     };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
-    let text = render(study, output.format, extent, &heading, places);
+    let text = render(study, output.format, extent, &heading, first_occurrences);
     let syntax = match output.format {
         SurveyFormat::Json => StreamSyntax::Json,
         SurveyFormat::Html => StreamSyntax::Markup,
@@ -169,9 +169,11 @@ fn print(
 
 /// Returns the command line, quoted for a shell.
 fn command_text() -> String {
-    let is_plain =
-        |text: &str| !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_./:=,+@%".contains(c));
-    let quoted = |text: String| if is_plain(&text) { text } else { format!("'{}'", text.replace('\'', r"'\''")) };
+    let is_shell_safe = |text: &str| {
+        !text.is_empty()
+            && text.chars().all(|character| character.is_alphanumeric() || "-_./:=,+@%".contains(character))
+    };
+    let quoted = |text: String| if is_shell_safe(&text) { text } else { format!("'{}'", text.replace('\'', r"'\''")) };
     let typed = std::env::args_os().skip(1).map(|argument| quoted(argument.to_string_lossy().into_owned()));
     std::iter::once("camfort-rs".to_owned()).chain(typed).collect::<Vec<_>>().join(" ")
 }
@@ -181,7 +183,7 @@ fn command_text() -> String {
 fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
     let undefines = options.undefines.iter().map(|name| format!(" -U {name}"));
     let defines: Vec<String> = options.defines.iter().map(|define| format!(" -D {define}")).chain(undefines).collect();
-    let special: Vec<String> = options.forms.special().iter().map(|files| format!(", files {files}")).collect();
+    let overrides: Vec<String> = options.forms.special().iter().map(|files| format!(", files {files}")).collect();
     format!(
         "paper {}, form {:?}, fixed line length {:?}, further configurations {}{}{}",
         analysis.paper,
@@ -189,7 +191,7 @@ fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
         options.fixed_line_length,
         options.max_configurations,
         defines.concat(),
-        special.concat()
+        overrides.concat()
     )
 }
 
@@ -226,7 +228,17 @@ struct Results {
 impl SurveyRun {
     /// Classifies the computations of a package's files.
     fn package(&mut self, package: &Package) -> anyhow::Result<()> {
-        let SurveyRun { driver, results, progress, share, rows, places, keeps, file_count, .. } = self;
+        let SurveyRun {
+            driver,
+            results,
+            progress,
+            share,
+            rows,
+            places: first_occurrences,
+            keeps: returns_surveys,
+            file_count,
+            ..
+        } = self;
         let results = &*results;
         let mut advance = || {
             progress.advance(1);
@@ -241,30 +253,30 @@ impl SurveyRun {
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.of == share.number);
         let numbered = package.files.iter().enumerate();
         let files: Vec<_> = numbered.filter(|(number, _)| is_in_share(*number)).map(|(_, path)| path.clone()).collect();
-        let keeps = *keeps;
-        let work = |_: &_, view: &FileView<'_>| survey(results, &session, package, view, keeps);
+        let returns_surveys = *returns_surveys;
+        let work = |_: &_, view: &FileView<'_>| survey(results, &session, package, view, returns_surveys);
         let failed = driver.each_file(
             &project,
             &files,
             |path| path.as_path(),
             work,
-            |path, done| {
+            |path, outcome| {
                 advance();
-                let done = done.unwrap_or_else(|failure| {
+                let outcome = outcome.unwrap_or_else(|failure| {
                     results.lock().unwrap_or_else(PoisonError::into_inner).failures.push(sentence(&failure, path));
                     Ok(None)
                 });
-                let written = done.and_then(|done| match (rows.as_mut(), done) {
+                let write_result = outcome.and_then(|file_result| match (rows.as_mut(), file_result) {
                     (Some(rows), Some((name, survey))) => {
                         rows.write(&name, &survey).context("the rows could not be written")
                     }
                     (None, Some((name, survey))) => {
-                        places.add(&name, &survey);
+                        first_occurrences.add(&name, &survey);
                         Ok(())
                     }
                     (_, None) => Ok(()),
                 });
-                written.map_or_else(ControlFlow::Break, ControlFlow::Continue)
+                write_result.map_or_else(ControlFlow::Break, ControlFlow::Continue)
             },
         );
         failed.map_or(Ok(()), Err)
@@ -280,13 +292,13 @@ fn sentence(failure: &FileFailure, path: &Path) -> String {
 }
 
 /// Classifies the computations of a file that has no result yet, and saves the result at once. Returns the result if
-/// `keeps` is set. An `Err` concerns the partial results file, not the source file.
+/// `returns_survey` is set. An `Err` concerns the partial results file, not the source file.
 fn survey(
     results: &Mutex<Results>,
     session: &Session<'_, Survey>,
     package: &Package,
     view: &FileView<'_>,
-    keeps: bool,
+    returns_survey: bool,
 ) -> anyhow::Result<Option<(FileName, FileSurvey)>> {
     let results = || results.lock().unwrap_or_else(PoisonError::into_inner);
     let (file, digest) = (package.name_of(view.path()), Digest::new(view.bytes()));
@@ -308,5 +320,5 @@ fn survey(
         Some(partial) => partial.add(&FileCounts { file: file.clone(), digest, counts })?,
         None => results.study.add(&file.package, &counts),
     }
-    Ok(keeps.then_some((file, survey)))
+    Ok(returns_survey.then_some((file, survey)))
 }

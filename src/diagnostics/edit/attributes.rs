@@ -27,10 +27,10 @@ pub(super) fn transfer(old: &Path, metadata: &Metadata, new: &File) -> io::Resul
     if !give_owner(new, metadata)? {
         return Ok(Some(Lost::Owner));
     }
-    let lost = give_attributes(old, new)?;
+    let lost_attribute = give_attributes(old, new)?;
     // Set the mode last: changing the owner or the access control list alters it.
     new.set_permissions(metadata.permissions())?;
-    Ok(lost.map(Lost::Attribute))
+    Ok(lost_attribute.map(Lost::Attribute))
 }
 
 /// Copies the owner and group, and returns whether that was permitted.
@@ -72,8 +72,8 @@ fn give_attributes(old: &Path, new: &File) -> io::Result<Option<OsString>> {
     for name in names {
         // Skip an attribute that has disappeared or is not readable.
         let Some(value) = xattr::get(old, &name)? else { continue };
-        let is_there = new.get_xattr(&name).is_ok_and(|own| own.as_ref() == Some(&value));
-        if !is_there && new.set_xattr(&name, &value).is_err() {
+        let is_already_set = new.get_xattr(&name).is_ok_and(|current_value| current_value.as_ref() == Some(&value));
+        if !is_already_set && new.set_xattr(&name, &value).is_err() {
             return Ok(Some(name));
         }
     }

@@ -73,24 +73,24 @@ pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> b
     let (new_mark, new) = split_byte_order_mark(edited);
     let line_end = line_end(new);
     let (old, new) = (lines(old), lines(new));
-    let (mut at_old, mut at_new) = (0, 0);
+    let (mut old_index, mut new_index) = (0, 0);
     for change in changes {
-        while at_old < change.first() {
-            if old.get(at_old).is_none() || old.get(at_old) != new.get(at_new) {
+        while old_index < change.first() {
+            if old.get(old_index).is_none() || old.get(old_index) != new.get(new_index) {
                 return false;
             }
-            at_old += 1;
-            at_new += 1;
+            old_index += 1;
+            new_index += 1;
         }
         for line in &change.lines {
-            if new.get(at_new).is_none_or(|found| without_line_end(found, line_end) != line.as_slice()) {
+            if new.get(new_index).is_none_or(|new_line| without_line_end(new_line, line_end) != line.as_slice()) {
                 return false;
             }
-            at_new += 1;
+            new_index += 1;
         }
-        at_old += change.line_count as usize;
+        old_index += change.line_count as usize;
     }
-    old_mark == new_mark && at_old <= old.len() && at_new <= new.len() && old[at_old..] == new[at_new..]
+    old_mark == new_mark && old_index <= old.len() && new_index <= new.len() && old[old_index..] == new[new_index..]
 }
 
 #[cfg(test)]

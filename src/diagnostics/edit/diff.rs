@@ -56,8 +56,8 @@ pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
 /// Returns the two header lines. A name with special bytes is quoted as git does.
 fn header(path: &Path) -> Vec<u8> {
     let leads_up = path.components().any(|component| component == Component::ParentDir);
-    let here = std::env::current_dir().unwrap_or_default();
-    let path = if leads_up { paths::below(&here, &paths::resolved(path)) } else { path.to_path_buf() };
+    let working_directory = std::env::current_dir().unwrap_or_default();
+    let path = if leads_up { paths::below(&working_directory, &paths::resolved(path)) } else { path.to_path_buf() };
     let name = path.as_os_str().as_encoded_bytes();
     let relative: &[u8] = &name[name.iter().take_while(|&&byte| byte == b'/').count()..];
     let relative = relative.strip_prefix(b"./").unwrap_or(relative);

@@ -22,7 +22,7 @@ const MAX_LINKS: usize = 256;
 pub fn refuse_escaping_links(path: &Path) -> io::Result<()> {
     let path = std::path::absolute(path)?;
     let (destination, links) = follow(&path)?;
-    let is_concealed = |name: &&OsStr| paths::is_hidden(name) && !path.iter().any(|named| named == *name);
+    let is_concealed = |name: &&OsStr| paths::is_hidden(name) && !path.iter().any(|component| component == *name);
     for link in links {
         let Some(tree) = link.parent().and_then(source_tree) else { continue };
         let fault = match destination.strip_prefix(&tree).map(|below| below.iter().find(is_concealed)) {
@@ -64,8 +64,8 @@ fn follow(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
 /// Returns the root of the source tree that contains a directory: its git work tree, else its project, else the
 /// working directory. The home directory is not a source tree, because its links are the user's own.
 fn source_tree(directory: &Path) -> Option<PathBuf> {
-    let home = env::home_dir().map(|home| paths::real(&home));
-    let working = env::current_dir().ok().filter(|working| directory.starts_with(working));
-    let candidates = [paths::work_tree(directory), paths::project(directory), working.as_deref()];
-    candidates.into_iter().flatten().find(|tree| Some(*tree) != home.as_deref()).map(Path::to_path_buf)
+    let home_directory = env::home_dir().map(|path| paths::real(&path));
+    let working_directory = env::current_dir().ok().filter(|path| directory.starts_with(path));
+    let candidates = [paths::work_tree(directory), paths::project(directory), working_directory.as_deref()];
+    candidates.into_iter().flatten().find(|tree| Some(*tree) != home_directory.as_deref()).map(Path::to_path_buf)
 }

@@ -48,12 +48,12 @@ pub fn apply(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
         return original.to_vec();
     }
     let insertions = in_order(insertions, lines(text).len()).into_iter();
-    let as_change = |(index, insertion): (usize, &LineInsertion)| LineChange {
+    let to_change = |(index, insertion): (usize, &LineInsertion)| LineChange {
         first_line: index as u32 + 1,
         line_count: 0,
         lines: vec![insertion.text.clone()],
     };
-    change(original, &insertions.map(as_change).collect::<Vec<_>>())
+    change(original, &insertions.map(to_change).collect::<Vec<_>>())
 }
 
 /// Undoes [`apply`]. Returns `None` if an inserted line is not at its expected position.
@@ -62,12 +62,12 @@ pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option
     let lines = lines(text);
     let mut result = mark.to_vec();
     let mut rest = lines.iter();
-    let mut passed = 0;
+    let mut copied_lines = 0;
     for (number, insertion) in in_order(insertions, lines.len().saturating_sub(insertions.len())) {
-        for line in rest.by_ref().take(number - passed) {
+        for line in rest.by_ref().take(number - copied_lines) {
             result.extend_from_slice(line);
         }
-        passed = number;
+        copied_lines = number;
         if without_line_end(rest.next()?, line_end(text)) != insertion.text {
             return None;
         }
@@ -91,7 +91,7 @@ fn line_end_at<'text>(lines: &[&'text [u8]], index: usize, line_end: u8) -> &'te
     let ends = [Some(index), index.checked_sub(1)];
     ends.into_iter()
         .flatten()
-        .filter_map(|at| lines.get(at))
+        .filter_map(|line_index| lines.get(line_index))
         .map(|line| &line[without_line_end(line, line_end).len()..])
         .find(|end| !end.is_empty())
         .unwrap_or(b"\n")

@@ -20,7 +20,7 @@ pub fn repaired_line(source: &Prescanned, line: u32, suggestions: &[&Suggestion]
     let (start, old) = (text.line_start(line), text.line(line));
     // A character may have several bytes.
     let offset = |column: u32| {
-        (0..old.len()).find(|&at| text.line_column(start + at as u32).column >= column).unwrap_or(old.len())
+        (0..old.len()).find(|&offset| text.line_column(start + offset as u32).column >= column).unwrap_or(old.len())
     };
     let mut new = old.to_vec();
     for Suggestion { location, replacement } in suggestions.iter().rev() {
@@ -46,5 +46,5 @@ fn keeps_columns(source: &Prescanned, old: &[u8], new: &[u8]) -> bool {
 /// Returns the last column that a line occupies in fixed form. A tab in the label field advances to column 7.
 fn fixed_width(line: &[u8]) -> usize {
     let tab = line.iter().take(LABEL_COLUMNS).position(|&byte| byte == b'\t');
-    line.trim_ascii_end().len() + tab.map_or(0, |at| LABEL_COLUMNS - (at + 1))
+    line.trim_ascii_end().len() + tab.map_or(0, |position| LABEL_COLUMNS - (position + 1))
 }

@@ -17,14 +17,14 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     }
     // The prefix consists of the indentation, the comment sign, the marker and one blank.
     let indent = text.len() - text.trim_start().len();
-    let head = text[indent..].find(' ').map_or(text.len(), |at| indent + at + 1);
+    let head = text[indent..].find(' ').map_or(text.len(), |position| indent + position + 1);
     let (head, mut rest) = text.split_at(head);
     let mut lines = Vec::new();
     let mut begin = head.to_owned();
     while begin.chars().count() + rest.chars().count() > columns {
-        let room = columns.saturating_sub(begin.chars().count() + " &".len());
-        let Some(at) = break_before(rest, room) else { break };
-        let (part, after) = rest.split_at(at);
+        let available_width = columns.saturating_sub(begin.chars().count() + " &".len());
+        let Some(break_position) = break_before(rest, available_width) else { break };
+        let (part, after) = rest.split_at(break_position);
         lines.push(format!("{begin}{} &", part.trim_end()));
         begin = format!("{head}& ");
         rest = after;
@@ -34,15 +34,17 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     lines.into_iter().map(line).collect()
 }
 
-/// Returns the last position at which `text` can be wrapped with at most `room` characters before it. If there is none,
+/// Returns the last position at which `text` can be wrapped with at most `available_width` characters before it. If there is none,
 /// returns the first position at which it can be wrapped.
-fn break_before(text: &str, room: usize) -> Option<usize> {
-    let breaks = text.char_indices().filter(|(at, sign)| matches!(sign, ' ' | '*' | '+') && *at + 1 < text.len());
-    let ends = breaks.map(|(at, sign)| (at + sign.len_utf8(), text[..=at].trim_end().chars().count()));
+fn break_before(text: &str, available_width: usize) -> Option<usize> {
+    let break_points =
+        text.char_indices().filter(|(position, sign)| matches!(sign, ' ' | '*' | '+') && *position + 1 < text.len());
+    let ends =
+        break_points.map(|(position, sign)| (position + sign.len_utf8(), text[..=position].trim_end().chars().count()));
     let (mut last, mut first) = (None, None);
     for (end, length) in ends.filter(|(end, _)| !text[..*end].trim().is_empty()) {
         first = first.or(Some(end));
-        if length <= room {
+        if length <= available_width {
             last = Some(end);
         }
     }

@@ -17,7 +17,7 @@ pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece
             let text = format!("{}: {sentence}\n", place(&location.path, location.start));
             lines.push((location, Piece::of_listing(text)));
         }
-        lines.sort_by(|(one, _), (other, _)| (&one.path, one.start).cmp(&(&other.path, other.start)));
+        lines.sort_by(|(left, _), (right, _)| (&left.path, left.start).cmp(&(&right.path, right.start)));
     }
     lines.into_iter().map(|(_, piece)| piece).collect()
 }

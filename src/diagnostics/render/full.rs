@@ -28,11 +28,11 @@ pub fn render<E: Entry>(
     palette: &Palette,
     rule_url: Option<&str>,
 ) -> Vec<Piece> {
-    let of_finding = |&number: &usize| {
+    let to_piece = |&number: &usize| {
         let text = render_finding(&report.findings[number], report.texts, palette, rule_url);
         Piece::of_finding(number, text + "\n")
     };
-    let mut pieces: Vec<Piece> = selected.iter().map(of_finding).collect();
+    let mut pieces: Vec<Piece> = selected.iter().map(to_piece).collect();
     if let (Some(texts), Some((_, entries))) = (report.texts, &report.listing) {
         pieces.push(Piece::of_listing(entries.iter().map(|entry| render_entry(texts, entry, palette)).collect()));
     }
@@ -76,19 +76,19 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
     }
     let text = palette.renderer().render(&[group]);
     // The renderer escapes only ASCII control characters, but some terminals also obey those of Latin-1.
-    let text = text.replace(|c: char| ('\u{80}'..='\u{9f}').contains(&c), "\u{FFFD}");
+    let text = text.replace(|character: char| ('\u{80}'..='\u{9f}').contains(&character), "\u{FFFD}");
     // The location follows the message. Before an excerpt without a path, the renderer prints an empty line and an
     // empty location.
-    let empty_place = finding.message.split('\n').count() + 2;
-    let has_empty_place = excerpts.first().is_some_and(|excerpt| excerpt.path.is_none());
-    let mut shown = String::with_capacity(text.len() + 1);
+    let empty_location_line = finding.message.split('\n').count() + 2;
+    let has_empty_location = excerpts.first().is_some_and(|excerpt| excerpt.path.is_none());
+    let mut output = String::with_capacity(text.len() + 1);
     for (number, line) in text.lines().enumerate() {
-        if !(has_empty_place && number == empty_place) {
-            shown.push_str(line);
-            shown.push('\n');
+        if !(has_empty_location && number == empty_location_line) {
+            output.push_str(line);
+            output.push('\n');
         }
     }
-    shown
+    output
 }
 
 /// Some source lines, with their marked ranges.
@@ -117,38 +117,38 @@ fn annotation(mark: &MarkedRange) -> Annotation<'_> {
 /// is added as a mark if no mark is in its file or no mark is primary.
 fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
     let is_primary = !finding.marks.iter().any(|mark| mark.is_primary);
-    let own = Mark { location: finding.location.clone(), label: String::new(), is_primary };
-    let (path, lines) = (&own.location.path, own.location.start.line..=own.location.end.line);
-    let is_own = |mark: &Mark| mark.location.path == *path && lines.contains(&mark.location.start.line);
-    let is_shown = finding.marks.iter().any(is_own);
-    let marks: Vec<&Mark> = finding.marks.iter().chain((is_primary || !is_shown).then_some(&own)).collect();
+    let own_mark = Mark { location: finding.location.clone(), label: String::new(), is_primary };
+    let (path, lines) = (&own_mark.location.path, own_mark.location.start.line..=own_mark.location.end.line);
+    let is_at_finding = |mark: &Mark| mark.location.path == *path && lines.contains(&mark.location.start.line);
+    let is_shown = finding.marks.iter().any(is_at_finding);
+    let marks: Vec<&Mark> = finding.marks.iter().chain((is_primary || !is_shown).then_some(&own_mark)).collect();
     // A file that is included twice has two texts.
     let mut seen = HashSet::new();
     let mut texts: Vec<&SourceText> = texts.all().iter().filter(|text| seen.insert(text.path.as_path())).collect();
     texts.sort_by_key(|text| text.path != *path);
-    let of_text = |text: &SourceText| {
-        let here: Vec<&Mark> = marks.iter().copied().filter(|mark| mark.location.path == text.path).collect();
-        let mut excerpt = excerpt(text, &here)?;
+    let to_excerpt = |text: &SourceText| {
+        let file_marks: Vec<&Mark> = marks.iter().copied().filter(|mark| mark.location.path == text.path).collect();
+        let mut excerpt = excerpt(text, &file_marks)?;
         excerpt.path = (text.path != *path).then(|| quotation::path(&text.path));
         Some(excerpt)
     };
-    texts.into_iter().filter_map(of_text).collect()
+    texts.into_iter().filter_map(to_excerpt).collect()
 }
 
 /// Returns the lines from the first mark to the last. Lines that are far from every mark are emptied, so that the
 /// renderer omits them. Each invalid UTF-8 byte becomes one replacement character, which preserves the columns.
-fn excerpt(source: &SourceText, places: &[&Mark]) -> Option<Excerpt> {
-    let last_of = |place: &Mark| {
-        let Location { start, end, .. } = &place.location;
+fn excerpt(source: &SourceText, source_marks: &[&Mark]) -> Option<Excerpt> {
+    let last_of = |mark: &Mark| {
+        let Location { start, end, .. } = &mark.location;
         end.line.max(start.line).min(start.line + MAX_EXCERPT_LENGTH - 1)
     };
-    let first_line = places.iter().map(|place| place.location.start.line).min()?;
-    let last_line = places.iter().map(|place| last_of(place)).max()?.min(source.line_count().max(first_line));
-    let near = |place: &&Mark| {
-        let first = place.location.start.line.saturating_sub(CONTEXT).max(first_line);
-        first..=last_of(place).saturating_add(CONTEXT).min(last_line)
+    let first_line = source_marks.iter().map(|mark| mark.location.start.line).min()?;
+    let last_line = source_marks.iter().map(|mark| last_of(mark)).max()?.min(source.line_count().max(first_line));
+    let context_lines = |mark: &&Mark| {
+        let first = mark.location.start.line.saturating_sub(CONTEXT).max(first_line);
+        first..=last_of(mark).saturating_add(CONTEXT).min(last_line)
     };
-    let copied: BTreeSet<u32> = places.iter().flat_map(near).collect();
+    let copied: BTreeSet<u32> = source_marks.iter().flat_map(context_lines).collect();
     let mut text = String::new();
     let mut starts: BTreeMap<u32, usize> = BTreeMap::new();
     let mut next = first_line;
@@ -164,14 +164,18 @@ fn excerpt(source: &SourceText, places: &[&Mark]) -> Option<Excerpt> {
         let line = text[start..].split('\n').next().unwrap_or_default();
         start + column.map_or(line.len(), |column| byte_of_column(line, column))
     };
-    let mark = |place: &&Mark| {
-        let Location { start, end, .. } = &place.location;
+    let mark = |source_mark: &&Mark| {
+        let Location { start, end, .. } = &source_mark.location;
         let first = byte_of(start.line, Some(start.column));
-        let last = last_of(place);
+        let last = last_of(source_mark);
         let end = byte_of(last, (last == end.line).then_some(end.column));
-        MarkedRange { range: first..end.max(first), label: place.label.clone(), is_primary: place.is_primary }
+        MarkedRange {
+            range: first..end.max(first),
+            label: source_mark.label.clone(),
+            is_primary: source_mark.is_primary,
+        }
     };
-    let marks = places.iter().map(mark).collect();
+    let marks = source_marks.iter().map(mark).collect();
     Some(Excerpt { path: None, first_line, text, marks })
 }
 

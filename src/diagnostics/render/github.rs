@@ -12,15 +12,16 @@ pub(super) fn command(root: &Path, finding: &Finding) -> String {
         Severity::Warning => "warning",
         Severity::Note => "notice",
     };
-    let (at, rule) = (&finding.location, finding.rule);
-    let file = paths::relative_text(root, &at.path);
+    let (location, rule) = (&finding.location, finding.rule);
+    let file = paths::relative_text(root, &location.path);
     let title = format!("{} {}", rule.code, rule.name);
-    let mut command = format!("::{kind} title={},file={},line={}", property(&title), property(&file), at.start.line);
+    let mut command =
+        format!("::{kind} title={},file={},line={}", property(&title), property(&file), location.start.line);
     // GitHub accepts columns only for a location within one line.
-    if at.start.line == at.end.line {
-        let _ = write!(command, ",col={},endColumn={}", at.start.column, at.end.column);
+    if location.start.line == location.end.line {
+        let _ = write!(command, ",col={},endColumn={}", location.start.column, location.end.column);
     } else {
-        let _ = write!(command, ",endLine={}", at.end.line);
+        let _ = write!(command, ",endLine={}", location.end.line);
     }
     command + "::" + &data(&finding.text()) + "\n"
 }

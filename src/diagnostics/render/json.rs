@@ -63,8 +63,8 @@ impl JsonDocument {
             records.file.iter().try_for_each(|file| self.files.add(file, &mut text))?;
             records.entries.iter().try_for_each(|entry| self.entries.add(entry, &mut text))?;
         }
-        let mut passing = records.findings.iter().filter(|piece| passes(piece));
-        passing.try_for_each(|piece| self.findings.add(&piece.text, &mut text))?;
+        let mut accepted_findings = records.findings.iter().filter(|piece| passes(piece));
+        accepted_findings.try_for_each(|piece| self.findings.add(&piece.text, &mut text))?;
         Ok(text)
     }
 
@@ -187,8 +187,8 @@ struct PositionRecord {
 }
 
 impl From<LineColumn> for PositionRecord {
-    fn from(at: LineColumn) -> Self {
-        PositionRecord { line: at.line, column: at.column }
+    fn from(position: LineColumn) -> Self {
+        PositionRecord { line: position.line, column: position.column }
     }
 }
 
@@ -210,9 +210,9 @@ impl SpanRecord {
     }
 
     /// Converts a location to its JSON record. The path is included only if it differs from `file`.
-    fn within(file: &Path, at: &Location) -> Self {
-        let path = (at.path != file).then(|| path_text(&at.path));
-        SpanRecord { start: at.start.into(), end: at.end.into(), path }
+    fn within(file: &Path, location: &Location) -> Self {
+        let path = (location.path != file).then(|| path_text(&location.path));
+        SpanRecord { start: location.start.into(), end: location.end.into(), path }
     }
 }
 
@@ -233,7 +233,7 @@ pub struct FileRecord {
 
 impl FileRecord {
     fn new(path: &Path, texts: &SourceTexts, summary: &FileSummary<'_>) -> Self {
-        let not_understood = summary.not_understood.iter();
+        let unparsed_statements = summary.not_understood.iter();
         FileRecord {
             path: path_text(path),
             form: match summary.form {
@@ -241,7 +241,7 @@ impl FileRecord {
                 SourceForm::Free => "free",
             },
             statements: summary.statement_count,
-            not_understood: not_understood
+            not_understood: unparsed_statements
                 .map(|(span, reason)| NotUnderstoodRecord {
                     span: SpanRecord::new(texts, *span),
                     reason: reason.clone(),
@@ -301,9 +301,9 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
         let file = &location.path;
         let witness = records.iter().find(|record| record.name == DataRecord::WITNESS);
         let repeats = finding.repeats.iter().map(|location| RelatedRecord::repeat(location, file));
-        let mut related: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
-        let blamed = marks.iter().take_while(|mark| mark.is_primary).count();
-        related.splice(blamed..blamed, repeats);
+        let mut related_records: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
+        let primary_count = marks.iter().take_while(|mark| mark.is_primary).count();
+        related_records.splice(primary_count..primary_count, repeats);
         FindingRecord {
             code: rule.code,
             name: rule.name,
@@ -315,7 +315,7 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
             notes: finding.remarks().collect(),
             help: finding.help.as_deref(),
             witness: witness.map(|record| record.json.as_ref()),
-            related,
+            related: related_records,
             inferred: finding.inferred().collect(),
             repairs: suggestions.iter().map(|suggestion| RepairRecord::new(suggestion, file)).collect(),
             fix: fix.as_ref().and_then(FixRecord::new),

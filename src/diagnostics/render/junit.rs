@@ -27,7 +27,7 @@ pub(super) fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
 }
 
 pub(super) fn case(root: &Path, finding: &Finding) -> TestCase {
-    let (at, rule) = (&finding.location, finding.rule);
+    let (location, rule) = (&finding.location, finding.rule);
     let mut status = match finding.severity {
         // A note requires no action, so it is not a failure.
         Severity::Note => TestCaseStatus::success(),
@@ -38,11 +38,12 @@ pub(super) fn case(root: &Path, finding: &Finding) -> TestCase {
         status.set_type(finding.severity.name());
         status.set_description(xml(&concise::line(finding)));
     }
-    let path = name(root, &at.path);
-    let mut case = TestCase::new(format!("{} {} {}:{}", rule.code, rule.name, at.start.line, at.start.column), status);
+    let path = name(root, &location.path);
+    let mut case =
+        TestCase::new(format!("{} {} {}:{}", rule.code, rule.name, location.start.line, location.start.column), status);
     case.set_classname(path.as_str());
     case.extra.insert("file".into(), path.as_str().into());
-    case.extra.insert("line".into(), at.start.line.to_string().into());
+    case.extra.insert("line".into(), location.start.line.to_string().into());
     if finding.severity == Severity::Note {
         case.set_system_out(xml(&concise::line(finding)));
     }
@@ -51,9 +52,10 @@ pub(super) fn case(root: &Path, finding: &Finding) -> TestCase {
 
 /// Replaces each character that XML 1.0 forbids (production 2).
 fn xml(text: &str) -> String {
-    let has_no_place =
-        |c: char| (c.is_ascii_control() && !"\t\n\r".contains(c)) || matches!(c, '\u{FFFE}' | '\u{FFFF}');
-    text.replace(has_no_place, "\u{FFFD}")
+    let is_forbidden = |character: char| {
+        (character.is_ascii_control() && !"\t\n\r".contains(character)) || matches!(character, '\u{FFFE}' | '\u{FFFF}')
+    };
+    text.replace(is_forbidden, "\u{FFFD}")
 }
 
 /// Renders the whole document.

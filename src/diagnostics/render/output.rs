@@ -117,19 +117,19 @@ impl Causes {
 
     /// Lists the external causes, such as missing modules, that occurred more than once, most frequent first.
     fn render(&self) -> String {
-        let mut again: Vec<(usize, String)> =
+        let mut repeated_causes: Vec<(usize, String)> =
             self.with_lock(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
-        again.sort_by(|(left, _), (right, _)| right.cmp(left));
+        repeated_causes.sort_by(|(left, _), (right, _)| right.cmp(left));
         let mut text = String::new();
-        if !again.is_empty() {
+        if !repeated_causes.is_empty() {
             text.push_str("Shown once, but found in more places (--format json lists them all):\n");
         }
-        for (count, message) in again.iter().take(MAX_CAUSES) {
+        for (count, message) in repeated_causes.iter().take(MAX_CAUSES) {
             let _ = writeln!(text, "{count:8}  {}", printable(message));
         }
-        if let Some(more @ [_, ..]) = again.get(MAX_CAUSES..) {
-            let places: usize = more.iter().map(|(count, _)| count).sum();
-            let _ = writeln!(text, "{places:8}  {} more such messages", more.len());
+        if let Some(omitted_causes @ [_, ..]) = repeated_causes.get(MAX_CAUSES..) {
+            let occurrences: usize = omitted_causes.iter().map(|(count, _)| count).sum();
+            let _ = writeln!(text, "{occurrences:8}  {} more such messages", omitted_causes.len());
         }
         text
     }
@@ -172,9 +172,9 @@ pub struct Reported {
 
 impl Reported {
     fn new(output: &Output, finding: &Finding) -> Self {
-        let (rule, at) = (finding.rule, &finding.location);
-        let path = paths::below(&output.root, &at.path);
-        let key = json::text(&(rule.code, at.start, at.end, finding.identity()));
+        let (rule, location) = (finding.rule, &finding.location);
+        let path = paths::below(&output.root, &location.path);
+        let key = json::text(&(rule.code, location.start, location.end, finding.identity()));
         // NUL is an unambiguous separator, because neither JSON nor a path can contain it.
         let parts = [key.as_bytes(), path.as_os_str().as_encoded_bytes()];
         Reported {
@@ -218,7 +218,7 @@ impl Output {
         });
         let causes = with_cause.collect();
         selected.retain(|&number| !(is_shown_once(&findings[number]) && self.causes.were_reported(&findings[number])));
-        let each = |render: &mut dyn FnMut(&Finding) -> String| {
+        let render_each = |render: &mut dyn FnMut(&Finding) -> String| {
             let piece = |&number: &usize| Piece::of_finding(number, render(&findings[number]));
             DocumentContent::Pieces(selected.iter().map(piece).collect())
         };
@@ -230,12 +230,14 @@ impl Output {
             Format::Concise => DocumentContent::Pieces(concise::render(&report, &selected)),
             Format::Json => DocumentContent::Records(Records::new(&report, Tags::None)),
             Format::Jsonl => DocumentContent::Pieces(jsonl::render(&report)),
-            Format::Sarif => each(&mut |finding| {
+            Format::Sarif => render_each(&mut |finding| {
                 let fingerprint = fingerprints.of_next(finding);
                 sarif::result(self.registry, &self.root, report.texts, finding, fingerprint)
             }),
-            Format::Github => each(&mut |finding| github::command(&self.root, finding)),
-            Format::Gitlab => each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.of_next(finding))),
+            Format::Github => render_each(&mut |finding| github::command(&self.root, finding)),
+            Format::Gitlab => {
+                render_each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.of_next(finding)))
+            }
             Format::Html => DocumentContent::Pieces(html::findings(&self.root, report.texts, findings, &selected)),
             Format::Junit => {
                 let cases = selected.iter().map(|&number| (number, junit::case(&self.root, &findings[number])));

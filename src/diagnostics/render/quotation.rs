@@ -9,8 +9,8 @@ use camfort_source::LineColumn;
 const MAX_QUOTATION_LENGTH: usize = 40;
 
 /// Formats a position as `path:line:column`.
-pub fn place(path: &Path, at: LineColumn) -> String {
-    format!("{}:{}:{}", self::path(path), at.line, at.column)
+pub fn place(path: &Path, position: LineColumn) -> String {
+    format!("{}:{}:{}", self::path(path), position.line, position.column)
 }
 
 /// Formats a path. The result never begins with `::`, which GitHub Actions would take for a command.
@@ -22,8 +22,8 @@ pub fn path(path: &Path) -> String {
 /// Returns the source text in quotes, if it is short enough.
 pub fn quoted(source: &[u8]) -> Option<String> {
     let text = String::from_utf8_lossy(source);
-    let fits = !text.is_empty() && text.chars().count() <= MAX_QUOTATION_LENGTH && !text.contains(['\n', '\r']);
-    fits.then(|| format!("'{}'", printable(&text)))
+    let is_quotable = !text.is_empty() && text.chars().count() <= MAX_QUOTATION_LENGTH && !text.contains(['\n', '\r']);
+    is_quotable.then(|| format!("'{}'", printable(&text)))
 }
 
 /// Replaces each control character, such as a form feed or an escape.

@@ -182,7 +182,7 @@ pub(super) fn result(
     finding: &Finding,
     fingerprint: String,
 ) -> String {
-    let related = finding.marks.iter().enumerate().map(|(id, mark)| SarifLocation {
+    let related_locations = finding.marks.iter().enumerate().map(|(id, mark)| SarifLocation {
         id: Some(id),
         message: Some(message(mark.label.clone())),
         ..location(root, &mark.location)
@@ -193,7 +193,7 @@ pub(super) fn result(
         level: level(Some(finding.severity).into()),
         message: message(finding.text()),
         locations: [location(root, &finding.location)],
-        related_locations: related.collect(),
+        related_locations: related_locations.collect(),
         partial_fingerprints: BTreeMap::from([(FINGERPRINT, fingerprint)]),
         fixes: match &finding.fix {
             Some(fix) => sarif_fix(root, texts, &finding.location.path, fix).into_iter().collect(),
@@ -215,9 +215,11 @@ fn artifact(root: &Path, path: &Path) -> ArtifactLocation {
     ArtifactLocation { uri: paths::uri(&paths::below(root, path)) }
 }
 
-fn location(root: &Path, at: &Location) -> SarifLocation {
-    let physical_location =
-        PhysicalLocation { artifact_location: artifact(root, &at.path), region: region(at.start, at.end) };
+fn location(root: &Path, source_location: &Location) -> SarifLocation {
+    let physical_location = PhysicalLocation {
+        artifact_location: artifact(root, &source_location.path),
+        region: region(source_location.start, source_location.end),
+    };
     SarifLocation { id: None, physical_location, message: None }
 }
 

@@ -49,14 +49,14 @@ impl Spool {
     /// If `print` fails, or the temporary file cannot be read.
     pub(super) fn replay<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         let Spool { buffer, file, .. } = self;
-        let written: Box<dyn Read> = match file {
+        let spilled_text: Box<dyn Read> = match file {
             None => Box::new(io::empty()),
             Some(mut file) => {
                 file.seek(SeekFrom::Start(0))?;
                 Box::new(file)
             }
         };
-        let mut lines = BufReader::new(written.chain(Cursor::new(buffer)));
+        let mut lines = BufReader::new(spilled_text.chain(Cursor::new(buffer)));
         let mut text = String::new();
         while lines.read_line(&mut text)? > 0 {
             if text.len() >= CHUNK {

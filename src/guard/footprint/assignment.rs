@@ -28,7 +28,7 @@ impl Designator {
         let (file, id) = (values.file, values.flow.statements[position]);
         let classes = file.resolved.classify(file.tree, id, reference);
         let shapes = file.resolved.shapes(file.tree, id, reference);
-        let whole = SymbolicSubscript::Section(None, None, None);
+        let full_section = SymbolicSubscript::Section(None, None, None);
         let (mut names, mut subscripts, mut bounds) = (Vec::new(), Vec::new(), Vec::new());
         for ((part, class), shape) in reference.parts.iter().zip(classes).zip(shapes) {
             let symbol = values.symbol(position, part.name.name).filter(|_| names.is_empty());
@@ -37,31 +37,35 @@ impl Designator {
                 (PartClass::Array { .. } | PartClass::Unknown, Some(list)) => {
                     subscripts.extend(list.items.iter().map(|item| values.subscript(position, item)));
                 }
-                (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| whole.clone())),
+                (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| full_section.clone())),
                 (PartClass::Scalar | PartClass::Substring | PartClass::Constant | PartClass::Unknown, _) => {}
                 _ => return None,
             }
-            bounds.extend(shape.iter().flat_map(|shape| &shape.bounds).map(|one| {
+            bounds.extend(shape.iter().flat_map(|shape| &shape.bounds).map(|dimension| {
                 SymbolicSubscript::Section(
-                    one.lower.map(TextualSum::constant),
-                    one.upper.map(TextualSum::constant),
+                    dimension.lower.map(TextualSum::constant),
+                    dimension.upper.map(TextualSum::constant),
                     None,
                 )
             }));
-            bounds.resize(subscripts.len(), whole.clone());
+            bounds.resize(subscripts.len(), full_section.clone());
         }
         Some(Designator { name: names.join("%"), subscripts, bounds, place: file.place(span_of(reference)) })
     }
 
-    fn bound(&self, written: Option<&TextualSum>, function: &str, dimension: usize) -> TextualSum {
-        written.cloned().unwrap_or_else(|| TextualSum::atom(inquiry(function, &self.name, dimension)))
+    fn bound(&self, explicit_bound: Option<&TextualSum>, function: &str, dimension: usize) -> TextualSum {
+        explicit_bound.cloned().unwrap_or_else(|| TextualSum::atom(inquiry(function, &self.name, dimension)))
     }
 
     /// Returns the subscripts with LBOUND and UBOUND in place of the omitted bounds.
     pub(super) fn indices(&self) -> Vec<SymbolicSubscript> {
-        let complete = |(at, subscript): (usize, &SymbolicSubscript)| {
+        let complete = |(dimension, subscript): (usize, &SymbolicSubscript)| {
             let SymbolicSubscript::Section(first, last, stride) = subscript else { return subscript.clone() };
-            triplet(self.bound(first.as_ref(), "lbound", at), self.bound(last.as_ref(), "ubound", at), stride.clone())
+            triplet(
+                self.bound(first.as_ref(), "lbound", dimension),
+                self.bound(last.as_ref(), "ubound", dimension),
+                stride.clone(),
+            )
         };
         self.subscripts.iter().enumerate().map(complete).collect()
     }
@@ -78,20 +82,20 @@ impl Designator {
     fn indices_for(&self, target: &Designator) -> Vec<SymbolicSubscript> {
         let mut indices = self.indices();
         let is_known = |bounds: &SymbolicSubscript| matches!(bounds, SymbolicSubscript::Section(Some(_), ..));
-        for ((own, first, stride), (other, start, step)) in self.triplets().zip(target.triplets()) {
+        for ((dimension, first, stride), (target_dimension, start, step)) in self.triplets().zip(target.triplets()) {
             let factor =
                 if stride == step { Some(1) } else { stride.as_constant().filter(|_| step.as_constant() == Some(1)) };
             let Some(factor) = factor else { continue };
-            let mut index = TextualSum::atom(origin(other));
+            let mut index = TextualSum::atom(origin(target_dimension));
             // Two whole dimensions are assumed to start at the same index, unless their declarations are known.
             if first.or(start).is_some()
                 || factor != 1
-                || is_known(&self.bounds[own]) && is_known(&target.bounds[other])
+                || is_known(&self.bounds[dimension]) && is_known(&target.bounds[target_dimension])
             {
-                let distance = plus(&index, -1, &target.bound(start, "lbound", other));
-                index = plus(&self.bound(first, "lbound", own), factor, &distance);
+                let distance = plus(&index, -1, &target.bound(start, "lbound", target_dimension));
+                index = plus(&self.bound(first, "lbound", dimension), factor, &distance);
             }
-            indices[own] = SymbolicSubscript::Index(index);
+            indices[dimension] = SymbolicSubscript::Index(index);
         }
         indices
     }
@@ -115,8 +119,8 @@ impl EvaluatedAssignment {
             return None;
         }
         let (target, region) = (Designator::new(values, position, target)?, GuardedRegion::new(values, position));
-        let found = EvaluatedAssignment { target, region, reads: Vec::new(), sources: Vec::new() };
-        let mut collector = ReadCollector { values, position, is_elementwise: true, found };
+        let assignment = EvaluatedAssignment { target, region, reads: Vec::new(), sources: Vec::new() };
+        let mut collector = ReadCollector { values, position, is_elementwise: true, found: assignment };
         collector.expression(value, Access::Read);
         Some(collector.found)
     }
@@ -135,9 +139,10 @@ impl<'t> Visitor<'t> for ReadCollector<'_, 't> {
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let ReadCollector { values, position, .. } = *self;
-        if let Some(used) = values.use_of(position, reference) {
-            let assignments = values.definitions(used).filter(|one| one.kind == DefinitionKind::Assigned);
-            self.found.sources.extend(assignments.map(|one| one.position));
+        if let Some(variable_use) = values.use_of(position, reference) {
+            let assignments =
+                values.definitions(variable_use).filter(|definition| definition.kind == DefinitionKind::Assigned);
+            self.found.sources.extend(assignments.map(|definition| definition.position));
         } else if let Some(array) = Designator::new(values, position, reference) {
             let indices = if self.is_elementwise { array.indices_for(&self.found.target) } else { array.indices() };
             if !indices.is_empty() {

@@ -24,14 +24,20 @@ pub struct FootprintChange {
 }
 
 impl FootprintChange {
-    fn new(rule: &'static Rule, place: &Provenance, message: String, remark: String, difference: Vec<String>) -> Self {
-        let mut finding = Finding::new(rule, place.location(), message);
+    fn new(
+        rule: &'static Rule,
+        provenance: &Provenance,
+        message: String,
+        remark: String,
+        difference: Vec<String>,
+    ) -> Self {
+        let mut finding = Finding::new(rule, provenance.location(), message);
         finding.remark(remark);
         FootprintChange { finding, difference }
     }
 
-    fn citing<'p>(mut self, places: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
-        let mut locations: BTreeSet<_> = places.map(Provenance::location).collect();
+    fn citing<'p>(mut self, provenances: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
+        let mut locations: BTreeSet<_> = provenances.map(Provenance::location).collect();
         locations.remove(&self.finding.location);
         locations.into_iter().for_each(|location| self.finding.cite(location, label));
         self
@@ -49,39 +55,41 @@ fn listed(items: impl Iterator<Item = String>) -> String {
 fn shown(statement: &Footprint, array: &str, indices: &[SymbolicSubscript]) -> Vec<SymbolicSubscript> {
     let mut indices: Vec<_> = indices.iter().map(|index| at_origins(index, &statement.written)).collect();
     for (dimension, index) in indices.iter_mut().enumerate() {
-        let is_own = |bound: &TextualSum, function| {
+        let is_array_bound = |bound: &TextualSum, function| {
             [array, &statement.target]
                 .iter()
                 .any(|array| *bound == TextualSum::atom(inquiry(function, array, dimension)))
         };
         if let SymbolicSubscript::Section(lower, upper, _) = index {
-            lower.take_if(|lower| is_own(lower, "lbound"));
-            upper.take_if(|upper| is_own(upper, "ubound"));
+            lower.take_if(|lower| is_array_bound(lower, "lbound"));
+            upper.take_if(|upper| is_array_bound(upper, "ubound"));
         }
     }
     indices
 }
 
 /// Returns the key by which equal differences are merged. If one name replaces another, it is these two names.
-fn merging_key(was: Vec<String>, now: Vec<String>) -> Vec<String> {
-    let [old, new] = [&was, &now].map(|texts| texts.iter().flat_map(|text| names_in(text)).collect::<BTreeSet<_>>());
+fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
+    let [old, new] =
+        [&old_texts, &new_texts].map(|texts| texts.iter().flat_map(|text| names_in(text)).collect::<BTreeSet<_>>());
     if let (Some(&from), Some(&to)) = (old.difference(&new).next(), new.difference(&old).next())
         && to.starts_with(char::is_alphabetic)
-        && was
+        && old_texts
             .iter()
             .map(|text| replace_names(text, &|name| (name == from).then(|| to.to_owned())))
-            .eq(now.iter().cloned())
+            .eq(new_texts.iter().cloned())
     {
         return vec![from.to_owned(), to.to_owned()];
     }
-    [was, vec![String::new()], now].concat()
+    [old_texts, vec![String::new()], new_texts].concat()
 }
 
 /// Compares two paired footprints, together with the `unpaired` ones that are parts or copies of them.
 pub(super) fn of_pair(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Vec<FootprintChange> {
-    let ((was, merged), (now, peeled)) = (with_parts(old, new, &unpaired.old), with_parts(new, old, &unpaired.new));
+    let ((old_footprint, merged), (new_footprint, peeled)) =
+        (with_parts(old, new, &unpaired.old), with_parts(new, old, &unpaired.new));
     let parts = merged.into_iter().map(|part| (part, new)).chain(peeled.into_iter().map(|part| (old, part)));
-    let mut changes = vec![of_range(&was, &now), of_reads(old, new, unpaired)];
+    let mut changes = vec![of_range(&old_footprint, &new_footprint), of_reads(old, new, unpaired)];
     changes.extend(parts.map(|(old, new)| of_reads(old, new, &TargetFootprints::default())));
     // A statement that moved into a branch may have been copied into the other branches too.
     let is_copy = |copy: &&Footprint| {
@@ -92,15 +100,24 @@ pub(super) fn of_pair(old: &Footprint, new: &Footprint, unpaired: &TargetFootpri
     changes.into_iter().flatten().collect()
 }
 
-/// Extends the range of `main` towards that of `whole` by the iterations that were peeled off, and also returns these.
-fn with_parts<'f>(main: &Footprint, whole: &Footprint, unpaired: &'f [Footprint]) -> (Footprint, Vec<&'f Footprint>) {
+/// Extends the range of `main` towards that of `counterpart` by the iterations that were peeled off, and also returns these.
+fn with_parts<'f>(
+    main: &Footprint,
+    counterpart: &Footprint,
+    unpaired: &'f [Footprint],
+) -> (Footprint, Vec<&'f Footprint>) {
     let (mut extended, mut parts) = (main.clone(), Vec::new());
-    let is_alike = |part: &&Footprint| [main, whole].iter().any(|one| one.arrays() == part.arrays());
-    while let Some((part, (at, union))) = unpaired.iter().filter(is_alike).find_map(|part| {
-        Some((part, adjacent_union(part, &extended).filter(|(at, _)| extended.range[*at] != whole.range[*at])?))
+    let has_same_arrays =
+        |part: &&Footprint| [main, counterpart].iter().any(|footprint| footprint.arrays() == part.arrays());
+    while let Some((part, (dimension, union))) = unpaired.iter().filter(has_same_arrays).find_map(|part| {
+        Some((
+            part,
+            adjacent_union(part, &extended)
+                .filter(|(dimension, _)| extended.range[*dimension] != counterpart.range[*dimension])?,
+        ))
     }) && parts.len() < unpaired.len()
     {
-        extended.range[at] = union;
+        extended.range[dimension] = union;
         parts.push(part);
     }
     (extended, parts)
@@ -109,119 +126,157 @@ fn with_parts<'f>(main: &Footprint, whole: &Footprint, unpaired: &'f [Footprint]
 /// Compares the ranges that two assignments write, or two sets of bounds.
 fn of_range(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     // An assumed shape or size agrees with any upper bound.
-    let is_same = |was: &SymbolicSubscript, now: &SymbolicSubscript| match was.upper().and(now.upper()) {
-        Some(_) => was == now || ends(was).is_some_and(|both| Some(both) == ends(now)),
-        None => was.lower() == now.lower(),
+    let is_same_range = |old_range: &SymbolicSubscript, new_range: &SymbolicSubscript| match old_range
+        .upper()
+        .and(new_range.upper())
+    {
+        Some(_) => old_range == new_range || ends(old_range).is_some_and(|old_ends| Some(old_ends) == ends(new_range)),
+        None => old_range.lower() == new_range.lower(),
     };
-    let differing: Vec<usize> = (0..new.range.len()).filter(|&at| !is_same(&old.range[at], &new.range[at])).collect();
-    if differing.is_empty() {
+    let changed_dimensions: Vec<usize> = (0..new.range.len())
+        .filter(|&dimension| !is_same_range(&old.range[dimension], &new.range[dimension]))
+        .collect();
+    if changed_dimensions.is_empty() {
         return None;
     }
-    let [was, now] = [old, new].map(|one| shown(one, &one.target, &one.range));
+    let [old_range, new_range] = [old, new].map(|footprint| shown(footprint, &footprint.target, &footprint.range));
     let verb = if new.kind == FootprintKind::Bounds { "has other bounds" } else { "is written for another range" };
     let conditions = if old.region == new.region { "" } else { ", under other conditions" };
-    let remark = format!("was {}, now {}{conditions}", list(Some(&was)), list(Some(&now)));
-    let [was, now] = [was, now].map(|range| differing.iter().map(|&at| range[at].to_string()).collect::<Vec<_>>());
-    let difference = [merging_key(was, now), vec![verb.to_owned()]].concat();
+    let remark = format!("was {}, now {}{conditions}", list(Some(&old_range)), list(Some(&new_range)));
+    let [old_texts, new_texts] = [old_range, new_range]
+        .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
+    let difference = [merging_key(old_texts, new_texts), vec![verb.to_owned()]].concat();
     let change =
         FootprintChange::new(&RANGE_CHANGED, &new.place, format!("'{}' {verb}", new.target), remark, difference);
-    Some(change.citing(differing.iter().filter_map(|&at| new.loops[at].as_ref()), "the range comes from this loop"))
+    Some(change.citing(
+        changed_dimensions.iter().filter_map(|&dimension| new.loops[dimension].as_ref()),
+        "the range comes from this loop",
+    ))
 }
 
-/// Returns the reads of `one` that `other` lacks. A read may have moved to one of the `unpaired` assignments, as when a
+/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the `unpaired` assignments, as when a
 /// sum is split into two statements.
-fn unmatched_reads(one: &Footprint, other: &Footprint, unpaired: &[Footprint]) -> BTreeMap<ElementRead, Provenance> {
+fn unmatched_reads(
+    footprint: &Footprint,
+    counterpart: &Footprint,
+    unpaired: &[Footprint],
+) -> BTreeMap<ElementRead, Provenance> {
     let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region).collect::<FxHashSet<_>>();
-    let has_same_regions = regions(one) == regions(other);
+    let has_same_regions = regions(footprint) == regions(counterpart);
     let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region: 0, ..read } };
-    let parts = unpaired.iter().filter(|part| part.region == other.region && part.range == other.range);
+    let parts = unpaired.iter().filter(|part| part.region == counterpart.region && part.range == counterpart.range);
     let matched: FxHashSet<_> =
-        parts.chain([other]).flat_map(|part| part.reads_beside(one).into_keys()).map(key).collect();
-    one.reads_beside(other).into_iter().filter(|(read, _)| !matched.contains(&key(read.clone()))).collect()
+        parts.chain([counterpart]).flat_map(|part| part.reads_beside(footprint).into_keys()).map(key).collect();
+    footprint.reads_beside(counterpart).into_iter().filter(|(read, _)| !matched.contains(&key(read.clone()))).collect()
 }
 
 /// Returns whether the reads are equal, or only follow a fixed index of the target: `a(2) = b(2)` became `a(3) = b(3)`.
 fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
-    let moved = |index: &SymbolicSubscript| {
-        old.range.iter().position(|was| was == index).map_or(index, |at| &new.range[at]).clone()
+    let follow_target = |index: &SymbolicSubscript| {
+        old.range
+            .iter()
+            .position(|old_index| old_index == index)
+            .map_or(index, |dimension| &new.range[dimension])
+            .clone()
     };
     old.reads == new.reads
-        || old.reads.keys().map(|read| read.map(moved)).collect::<BTreeSet<_>>().iter().eq(new.reads.keys())
+        || old.reads.keys().map(|read| read.map(follow_target)).collect::<BTreeSet<_>>().iter().eq(new.reads.keys())
 }
 
 /// Compares the reads of two assignments. An array that was only added, or only removed, is not reported.
 fn of_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Option<FootprintChange> {
-    let (mut lost, mut gained) = (unmatched_reads(old, new, &unpaired.new), unmatched_reads(new, old, &unpaired.old));
+    let (mut lost_reads, mut gained) =
+        (unmatched_reads(old, new, &unpaired.new), unmatched_reads(new, old, &unpaired.old));
     let shared = &old.arrays() & &new.arrays();
     let is_shared = |read: &ElementRead| shared.contains(read.name.as_str());
-    if lost.is_empty() || gained.is_empty() {
-        lost.retain(|read, _| is_shared(read));
+    if lost_reads.is_empty() || gained.is_empty() {
+        lost_reads.retain(|read, _| is_shared(read));
         gained.retain(|read, _| is_shared(read));
     }
-    if lost.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
+    if lost_reads.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
         return None;
     }
-    let [was, now] =
-        [&lost, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
-    let (dropped, added) = (&was - &now, &now - &was);
+    let [old_arrays, new_arrays] =
+        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
+    let (dropped, added) = (&old_arrays - &new_arrays, &new_arrays - &old_arrays);
     let names = |names: &FxHashSet<&str>| listed(names.iter().map(ToString::to_string));
-    let has_same_indices = lost.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
+    let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced = has_same_indices || !dropped.is_subset(&shared) || !added.is_subset(&shared);
     let message = if is_replaced && !dropped.is_empty() && !added.is_empty() {
         format!("'{}' reads {} in place of {}", new.target, names(&added), names(&dropped))
     } else {
-        let manner = if has_same_indices && was == now { "in other branches" } else { "at other offsets" };
-        format!("'{}' reads {} {manner}", new.target, names(&(&(&was | &now) & &shared)))
+        let manner =
+            if has_same_indices && old_arrays == new_arrays { "in other branches" } else { "at other offsets" };
+        format!("'{}' reads {} {manner}", new.target, names(&(&(&old_arrays | &new_arrays) & &shared)))
     };
     let text = |read: &ElementRead| format!("{}{}", read.name, list(Some(&shown(new, &read.name, &read.indices))));
-    let sides = [("no longer", &lost), (if lost.is_empty() { "now also" } else { "now" }, &gained)];
+    let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
     let remark: Vec<_> = sides.map(|(words, reads)| format!("{words} {}", listed(reads.keys().map(text)))).collect();
-    let difference = merging_key(lost.keys().map(text).collect(), gained.keys().map(text).collect());
+    let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
     // An array that only lost offsets has no new read to point at.
-    let remaining = new.reads.iter().find(|(read, _)| dropped.contains(read.name.as_str())).map(|(_, place)| place);
-    let place = gained.values().min_by_key(|place| place.location()).or(remaining).unwrap_or(&new.place);
-    let change = FootprintChange::new(&READS_CHANGED, place, message, remark.join("; "), difference);
+    let remaining =
+        new.reads.iter().find(|(read, _)| dropped.contains(read.name.as_str())).map(|(_, provenance)| provenance);
+    let provenance = gained.values().min_by_key(|provenance| provenance.location()).or(remaining).unwrap_or(&new.place);
+    let change = FootprintChange::new(&READS_CHANGED, provenance, message, remark.join("; "), difference);
     Some(change.citing(remaining.into_iter(), "this array is read at fewer offsets"))
 }
 
 /// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.
 pub(super) fn of_call(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
-    let (mut places, mut difference) = (Vec::new(), Vec::new());
-    for (now, place) in new.reads.iter().filter(|(now, _)| bounds.contains(&now.name)) {
-        if let Some(was) = old.reads.keys().find(|was| was.name == now.name && was.indices != now.indices) {
-            difference.push(format!("'{}' was '{}', now '{}'", now.name, was.indices.first()?, now.indices.first()?));
-            places.push(place);
+    let (mut provenances, mut difference) = (Vec::new(), Vec::new());
+    for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.contains(&argument.name)) {
+        if let Some(old_argument) = old
+            .reads
+            .keys()
+            .find(|candidate| candidate.name == new_argument.name && candidate.indices != new_argument.indices)
+        {
+            difference.push(format!(
+                "'{}' was '{}', now '{}'",
+                new_argument.name,
+                old_argument.indices.first()?,
+                new_argument.indices.first()?
+            ));
+            provenances.push(provenance);
         }
     }
     let message = format!("'{}' is called with other bounds", new.target);
-    Some(FootprintChange::new(&RANGE_CHANGED, places.first()?, message, difference.join("; "), difference))
+    Some(FootprintChange::new(&RANGE_CHANGED, provenances.first()?, message, difference.join("; "), difference))
 }
 
 /// Reports a new temporary array that is read beyond every range for which it is written. It has no earlier range, but
 /// the scalars that it replaces were computed wherever they were needed.
-pub(super) fn of_temporary(array: &str, all: &[Footprint]) -> Option<FootprintChange> {
-    let assignments = || all.iter().filter(|one| one.kind == FootprintKind::Assignment);
-    let writers: Vec<&Footprint> = assignments().filter(|one| one.target == array).collect();
+pub(super) fn of_temporary(array: &str, footprints: &[Footprint]) -> Option<FootprintChange> {
+    let assignments = || footprints.iter().filter(|footprint| footprint.kind == FootprintKind::Assignment);
+    let writers: Vec<&Footprint> = assignments().filter(|assignment| assignment.target == array).collect();
     let first = writers.first()?;
-    for reader in assignments().filter(|one| one.region == first.region) {
-        for (read, place) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region == 0) {
-            let needed = read.map(|index| at_origins(index, &reader.range)).indices;
-            let excess = |writer: &Footprint, at: usize, is_below: bool| {
-                let (written, needed) = (ends(writer.range.get(at)?)?, ends(&needed[at])?);
-                if is_below { written.0.distance_from(needed.0) } else { needed.1.distance_from(written.1) }
+    for reader in assignments().filter(|assignment| assignment.region == first.region) {
+        for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region == 0) {
+            let read_range = read.map(|index| at_origins(index, &reader.range)).indices;
+            let excess = |writer: &Footprint, dimension: usize, is_below: bool| {
+                let (written_ends, read_ends) = (ends(writer.range.get(dimension)?)?, ends(&read_range[dimension])?);
+                if is_below {
+                    written_ends.0.distance_from(read_ends.0)
+                } else {
+                    read_ends.1.distance_from(written_ends.1)
+                }
             };
-            let exceeds = |at, is_below| writers.iter().all(|writer| excess(writer, at, is_below) > Some(0));
-            let Some(at) = (0..needed.len()).find(|&at| exceeds(at, true) || exceeds(at, false)) else { continue };
+            let exceeds =
+                |dimension, is_below| writers.iter().all(|writer| excess(writer, dimension, is_below) > Some(0));
+            let Some(dimension) =
+                (0..read_range.len()).find(|&dimension| exceeds(dimension, true) || exceeds(dimension, false))
+            else {
+                continue;
+            };
             let message =
                 format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
-            let [written, needed] = [shown(first, array, &first.range), shown(reader, array, &needed)];
-            let remark = format!("written for {}, read for {}", list(Some(&written)), list(Some(&needed)));
+            let [written_range, read_range] = [shown(first, array, &first.range), shown(reader, array, &read_range)];
+            let remark = format!("written for {}, read for {}", list(Some(&written_range)), list(Some(&read_range)));
             let change = FootprintChange::new(&RANGE_CHANGED, &first.place, message, remark, vec![array.to_owned()]);
             return Some(
                 change
-                    .citing(first.loops[at].iter(), "the range comes from this loop")
-                    .citing([place].into_iter(), "read here"),
+                    .citing(first.loops[dimension].iter(), "the range comes from this loop")
+                    .citing([provenance].into_iter(), "read here"),
             );
         }
     }

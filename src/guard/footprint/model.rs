@@ -73,18 +73,21 @@ impl Footprint {
     pub(super) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
         self.range.iter_mut().chain(&mut self.written).for_each(|index| *index = change(index));
-        self.reads = self.reads.iter().map(|(read, place)| (read.map(change), place.clone())).collect();
+        self.reads = self.reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
     }
 
     /// Returns the reads for a comparison with `other`. An origin that has a single value in either footprint is
     /// replaced by that value, so that a peeled iteration has the same reads as its loop.
     pub(super) fn reads_beside(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
-        let value = |(dimension, (own, other)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
-            let single = [own, other].into_iter().find(|range| is_single(range));
+        let value = |(dimension, (own_range, other_range)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
+            let single = [own_range, other_range].into_iter().find(|range| is_single(range));
             single.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin(dimension))))
         };
         let values: Vec<_> = self.range.iter().zip(&other.range).enumerate().map(value).collect();
-        self.reads.iter().map(|(read, place)| (read.map(|index| at_origins(index, &values)), place.clone())).collect()
+        self.reads
+            .iter()
+            .map(|(read, provenance)| (read.map(|index| at_origins(index, &values)), provenance.clone()))
+            .collect()
     }
 
     /// Returns the names of the arrays that are read.
@@ -103,10 +106,10 @@ pub(super) fn inquiry(function: &str, array: &str, dimension: usize) -> String {
     format!("{function}({array},{})", dimension + 1)
 }
 
-/// Returns `sum + factor * other`, which is one atom if a number overflows.
-pub(super) fn plus(sum: &TextualSum, factor: i64, other: &TextualSum) -> TextualSum {
-    let opaque = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(other)));
-    sum.clone().checked_add_multiple(other, factor).unwrap_or_else(opaque)
+/// Returns `sum + factor * addend`, which is one atom if a number overflows.
+pub(super) fn plus(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
+    let opaque = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
+    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque)
 }
 
 /// Returns the text of a sum, in parentheses unless it is a number or an atom.
@@ -139,18 +142,20 @@ fn is_single(range: &SymbolicSubscript) -> bool {
 }
 
 /// Returns the union of two ranges, if one continues the other.
-pub(super) fn continued(one: &SymbolicSubscript, other: &SymbolicSubscript) -> Option<SymbolicSubscript> {
-    let (one, other) = (ends(one)?, ends(other)?);
-    let (low, high) =
-        [(one, other), (other, one)].into_iter().find(|(low, high)| high.0.distance_from(low.1) == Some(1))?;
+pub(super) fn continued(left: &SymbolicSubscript, right: &SymbolicSubscript) -> Option<SymbolicSubscript> {
+    let (left_ends, right_ends) = (ends(left)?, ends(right)?);
+    let (low, high) = [(left_ends, right_ends), (right_ends, left_ends)]
+        .into_iter()
+        .find(|(low, high)| high.0.distance_from(low.1) == Some(1))?;
     Some(triplet(low.0.clone(), high.1.clone(), None))
 }
 
 /// Replaces atoms, and names inside the other atoms.
 fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
     sum.terms().fold(TextualSum::constant(sum.constant_term()), |result, (atom, coefficient)| {
-        let inside = || TextualSum::atom(replace_names(atom, &|name| value(name).as_ref().map(operand_text)));
-        plus(&result, coefficient, &value(atom).unwrap_or_else(inside))
+        let substitute_inside =
+            || TextualSum::atom(replace_names(atom, &|name| value(name).as_ref().map(operand_text)));
+        plus(&result, coefficient, &value(atom).unwrap_or_else(substitute_inside))
     })
 }
 
@@ -172,15 +177,16 @@ pub(super) fn swept(subscript: &SymbolicSubscript, atom: &str, values: &Symbolic
         return substituted_subscript(subscript, &|name| values.upper().filter(|_| name == atom).cloned());
     };
     let factor = |sum: &TextualSum| sum.terms().find(|(name, _)| *name == atom).map_or(0, |(_, factor)| factor);
-    let at = |sum: &TextualSum, value| plus(sum, factor(sum), &plus(value, -1, &TextualSum::atom(atom.to_owned())));
+    let evaluate_at =
+        |sum: &TextualSum, value| plus(sum, factor(sum), &plus(value, -1, &TextualSum::atom(atom.to_owned())));
     let linear = match subscript {
         SymbolicSubscript::Index(index) if factor(index) != 0 => {
             let step = plus(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
-            triplet(at(index, first), at(index, last), Some(step))
+            triplet(evaluate_at(index, first), evaluate_at(index, last), Some(step))
         }
         SymbolicSubscript::Section(Some(lower), Some(upper), stride) => SymbolicSubscript::Section(
-            Some(at(lower, if factor(lower) > 0 { first } else { last })),
-            Some(at(upper, if factor(upper) > 0 { last } else { first })),
+            Some(evaluate_at(lower, if factor(lower) > 0 { first } else { last })),
+            Some(evaluate_at(upper, if factor(upper) > 0 { last } else { first })),
             stride.clone(),
         ),
         _ => subscript.clone(),

@@ -32,17 +32,19 @@ impl TargetFootprints {
         }
         let reach = if is_large { 1 } else { MAX_CANDIDATES };
         let mut candidates = Vec::new();
-        for (was, old) in self.old.iter().enumerate() {
-            for (now, new) in self.new.iter().enumerate().take(was + reach + 1).skip(was.saturating_sub(reach)) {
-                candidates.extend(similarity(old, new).map(|score| (Reverse(score), was, now)));
+        for (old_index, old) in self.old.iter().enumerate() {
+            for (new_index, new) in
+                self.new.iter().enumerate().take(old_index + reach + 1).skip(old_index.saturating_sub(reach))
+            {
+                candidates.extend(similarity(old, new).map(|score| (Reverse(score), old_index, new_index)));
             }
         }
         candidates.sort_unstable();
         let mut old: Vec<_> = self.old.drain(..).map(Some).collect();
         let mut new: Vec<_> = self.new.drain(..).map(Some).collect();
-        for (_, was, now) in candidates {
-            if old[was].is_some() && new[now].is_some() {
-                pairs.extend(old[was].take().zip(new[now].take()));
+        for (_, old_index, new_index) in candidates {
+            if old[old_index].is_some() && new[new_index].is_some() {
+                pairs.extend(old[old_index].take().zip(new[new_index].take()));
             }
         }
         self.old.extend(old.into_iter().flatten());
@@ -56,18 +58,23 @@ impl TargetFootprints {
     /// move between two regions that both versions have. Returns the pairs whose conditions differ.
     fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
         self.take_equal(&Some);
-        let regions = |all: &[Footprint]| all.iter().map(|one| one.region).collect::<FxHashSet<_>>();
+        let regions =
+            |footprints: &[Footprint]| footprints.iter().map(|footprint| footprint.region).collect::<FxHashSet<_>>();
         let shared = &regions(&self.old) & &regions(&self.new);
         self.take_equal(&|region| (shared.len() > 1 && shared.contains(&region)).then_some(region))
     }
 
     fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>) -> Vec<(Footprint, Footprint)> {
-        let key = |one: &Footprint| {
-            (region(one.region), one.range.clone(), Vec::from_iter(one.reads_beside(one).into_keys()))
+        let key = |footprint: &Footprint| {
+            (
+                region(footprint.region),
+                footprint.range.clone(),
+                Vec::from_iter(footprint.reads_beside(footprint).into_keys()),
+            )
         };
         let mut unmatched: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
-        for (at, old) in self.old.drain(..).enumerate() {
-            unmatched.entry(key(&old)).or_default().push_back((at, old));
+        for (position, old) in self.old.drain(..).enumerate() {
+            unmatched.entry(key(&old)).or_default().push_back((position, old));
         }
         let mut pairs = Vec::new();
         for new in std::mem::take(&mut self.new) {
@@ -85,8 +92,9 @@ impl TargetFootprints {
 
 /// Returns a score that grows with the likeness of two footprints, or `None` if they are unrelated.
 fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
-    let elements =
-        |one: &Footprint, other| one.reads_beside(other).into_keys().map(|read| (read.name, read.indices)).collect();
+    let elements = |footprint: &Footprint, counterpart| {
+        footprint.reads_beside(counterpart).into_keys().map(|read| (read.name, read.indices)).collect()
+    };
     let reads = percent_shared(&elements(old, new), &elements(new, old));
     let arrays = percent_shared(&old.arrays(), &new.arrays());
     let range = percent_shared(&old.range.iter().enumerate().collect(), &new.range.iter().enumerate().collect());
@@ -98,35 +106,42 @@ fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     (is_related && old.range.len() == new.range.len()).then_some(reads + arrays + range + 2 * region)
 }
 
-fn percent_shared<T: Hash + Eq>(one: &FxHashSet<T>, other: &FxHashSet<T>) -> usize {
-    (200 * one.intersection(other).count()).checked_div(one.len() + other.len()).unwrap_or(100)
+fn percent_shared<T: Hash + Eq>(left: &FxHashSet<T>, right: &FxHashSet<T>) -> usize {
+    (200 * left.intersection(right).count()).checked_div(left.len() + right.len()).unwrap_or(100)
 }
 
 /// Joins the assignments that read alike and write adjacent ranges, as after a loop was split or peeled.
-fn join_adjacent(all: &mut Vec<Footprint>) {
-    for mut next in std::mem::take(all) {
-        while let Some((at, both)) = all.iter().enumerate().find_map(|(at, one)| Some((at, joined(one, &next)?))) {
-            all.remove(at);
-            next = both;
+fn join_adjacent(footprints: &mut Vec<Footprint>) {
+    for mut next in std::mem::take(footprints) {
+        while let Some((position, union)) =
+            footprints.iter().enumerate().find_map(|(position, footprint)| Some((position, joined(footprint, &next)?)))
+        {
+            footprints.remove(position);
+            next = union;
         }
-        all.push(next);
+        footprints.push(next);
     }
 }
 
-fn joined(one: &Footprint, other: &Footprint) -> Option<Footprint> {
-    let (dimension, union) = adjacent_union(one, other)?;
-    let mut both =
-        [one, other].into_iter().find(|part| matches!(part.range[dimension], SymbolicSubscript::Section(..)))?.clone();
-    both.range[dimension] = union;
-    (one.reads_beside(other) == other.reads_beside(one)).then_some(both)
+fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
+    let (dimension, union) = adjacent_union(first, second)?;
+    let mut joined_footprint = [first, second]
+        .into_iter()
+        .find(|part| matches!(part.range[dimension], SymbolicSubscript::Section(..)))?
+        .clone();
+    joined_footprint.range[dimension] = union;
+    (first.reads_beside(second) == second.reads_beside(first)).then_some(joined_footprint)
 }
 
 /// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
 /// one range continues the other.
-pub(super) fn adjacent_union(one: &Footprint, other: &Footprint) -> Option<(usize, SymbolicSubscript)> {
-    let is_alike =
-        one.kind == FootprintKind::Assignment && one.region == other.region && one.range.len() == other.range.len();
-    let mut differing = one.range.iter().zip(&other.range).enumerate().filter(|(_, (left, right))| left != right);
-    let (dimension, (left, right)) = differing.next().filter(|_| is_alike && differing.next().is_none())?;
+pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(usize, SymbolicSubscript)> {
+    let is_comparable = first.kind == FootprintKind::Assignment
+        && first.region == second.region
+        && first.range.len() == second.range.len();
+    let mut differing_dimensions =
+        first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
+    let (dimension, (left, right)) =
+        differing_dimensions.next().filter(|_| is_comparable && differing_dimensions.next().is_none())?;
     Some((dimension, continued(left, right)?))
 }

@@ -32,14 +32,16 @@ type FileArray = (Option<SymbolId>, String);
 pub(crate) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
     let mut by_name: FxHashMap<String, UnitFootprints> = FxHashMap::default();
     for view in builds(view) {
-        for (name, found) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
+        for (name, footprints) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
             let unit = by_name.entry(name).or_default();
-            let known: FxHashSet<_> = unit.all.iter().map(|footprint| footprint.place.location()).collect();
-            unit.all.extend(found.all.into_iter().filter(|footprint| !known.contains(&footprint.place.location())));
-            unit.texts.extend(found.texts);
-            unit.temporaries.extend(found.temporaries);
-            unit.constants = found.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
-            unit.bounds = found.bounds.into_iter().chain(std::mem::take(&mut unit.bounds)).collect();
+            let known_locations: FxHashSet<_> = unit.all.iter().map(|footprint| footprint.place.location()).collect();
+            unit.all.extend(
+                footprints.all.into_iter().filter(|footprint| !known_locations.contains(&footprint.place.location())),
+            );
+            unit.texts.extend(footprints.texts);
+            unit.temporaries.extend(footprints.temporaries);
+            unit.constants = footprints.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
+            unit.bounds = footprints.bounds.into_iter().chain(std::mem::take(&mut unit.bounds)).collect();
         }
     }
     units.iter_mut().for_each(|unit| unit.footprints = by_name.remove(&unit.name).map(Box::new));
@@ -48,9 +50,10 @@ pub(crate) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
 /// Returns the scalar dummy arguments that occur in the bounds of a unit's arrays, loops or sections.
 pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let declared = unit.arrays.iter().flat_map(|array| array.bounds.iter());
-    let loops = unit.statements.iter().flat_map(|statement| &statement.loops).map(|one| &*one.bounds);
+    let loops =
+        unit.statements.iter().flat_map(|statement| &statement.loops).map(|enclosing_loop| &*enclosing_loop.bounds);
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
-    let subscripts = uses.flat_map(|used| used.subscripts.as_deref().unwrap_or_default());
+    let subscripts = uses.flat_map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
     let texts: FxHashSet<String> = declared.chain(loops).chain(sections).map(ToString::to_string).collect();
     let names: FxHashSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
@@ -66,19 +69,23 @@ fn of_configuration(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
         }
         let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked(id, Vec::new())).collect();
         let values = UnitValues::new(file, unit, statements);
-        let found = UnitFootprints { texts: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
-        let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), found };
+        let footprints = UnitFootprints { texts: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
+        let mut recorder =
+            UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), found: footprints };
         values.flow.statements.indices().for_each(|position| recorder.statement(position));
         recorder.assignments();
         units.push((unit, recorder.arrays, UnitFootprints { constants: values.constants.take(), ..recorder.found }));
     }
-    for (_, arrays, found) in &mut units {
+    for (_, arrays, footprints) in &mut units {
         for array in arrays.iter() {
-            let only = shapes.get(array).filter(|all| all.len() == 1).and_then(|all| all.iter().next());
-            found.bounds.extend(only.map(|bounds| (array.1.clone(), bounds.clone())));
+            let unique_bounds = shapes
+                .get(array)
+                .filter(|array_shapes| array_shapes.len() == 1)
+                .and_then(|bounds| bounds.iter().next());
+            footprints.bounds.extend(unique_bounds.map(|bounds| (array.1.clone(), bounds.clone())));
         }
     }
-    units.into_iter().map(|(unit, _, found)| (file.tree.unit_path(unit), found)).collect()
+    units.into_iter().map(|(unit, _, footprints)| (file.tree.unit_path(unit), footprints)).collect()
 }
 
 struct UnitRecorder<'v, 't> {
@@ -131,8 +138,10 @@ impl UnitRecorder<'_, '_> {
 
     fn bounds(&mut self, position: FlowPosition, symbol: Option<SymbolId>, array: Designator) {
         let region = GuardedRegion::new(self.values, position);
-        let both = |one: &SymbolicSubscript| SymbolicSubscript::Section(Some(one.lower()), one.upper().cloned(), None);
-        let bounds: Vec<_> = array.subscripts.iter().map(both).collect();
+        let with_both_bounds = |subscript: &SymbolicSubscript| {
+            SymbolicSubscript::Section(Some(subscript.lower()), subscript.upper().cloned(), None)
+        };
+        let bounds: Vec<_> = array.subscripts.iter().map(with_both_bounds).collect();
         let footprint = self.footprint(&array.name, &bounds, &region, Vec::new(), array.place);
         self.shapes.entry((symbol, array.name)).or_default().insert(footprint.range.clone());
         self.found.all.push(Footprint { kind: FootprintKind::Bounds, ..footprint });
@@ -157,27 +166,31 @@ impl UnitRecorder<'_, '_> {
     /// Records the assignments to arrays, and those scalar assignments whose value flows into no other footprint.
     fn assignments(&mut self) {
         let positions = self.values.flow.statements.indices();
-        let all: BTreeMap<_, _> =
-            positions.filter_map(|at| Some((at, EvaluatedAssignment::new(self.values, at)?))).collect();
-        let (scalars, arrays): (Vec<_>, Vec<_>) = all.iter().partition(|(_, one)| one.target.subscripts.is_empty());
-        let (mut followed, mut found) = (FxHashSet::default(), BTreeMap::new());
+        let assignments: BTreeMap<_, _> = positions
+            .filter_map(|position| Some((position, EvaluatedAssignment::new(self.values, position)?)))
+            .collect();
+        let (scalars, arrays): (Vec<_>, Vec<_>) =
+            assignments.iter().partition(|(_, assignment)| assignment.target.subscripts.is_empty());
+        let (mut visited_positions, mut footprints) = (FxHashSet::default(), BTreeMap::new());
         for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
-            if !followed.contains(&root) {
-                let reads = self.reads_through_scalars(&all, root, &mut followed);
-                found
+            if !visited_positions.contains(&root) {
+                let reads = self.reads_through_scalars(&assignments, root, &mut visited_positions);
+                footprints
                     .insert(root, self.footprint(&target.name, &target.indices(), region, reads, target.place.clone()));
             }
         }
-        self.found.all.extend(found.into_values().filter(|one| !one.range.is_empty() || !one.reads.is_empty()));
+        self.found.all.extend(
+            footprints.into_values().filter(|footprint| !footprint.range.is_empty() || !footprint.reads.is_empty()),
+        );
     }
 
-    /// Returns the reads that flow into the assignment `root`, and adds their statements to `followed`. A scalar that
+    /// Returns the reads that flow into the assignment `root`, and adds their statements to `visited_positions`. A scalar that
     /// is set later in the root's loop carries the reads of the previous iteration.
     fn reads_through_scalars(
         &self,
-        all: &BTreeMap<FlowPosition, EvaluatedAssignment>,
+        assignments: &BTreeMap<FlowPosition, EvaluatedAssignment>,
         root: FlowPosition,
-        followed: &mut FxHashSet<FlowPosition>,
+        visited_positions: &mut FxHashSet<FlowPosition>,
     ) -> Vec<(ElementRead, Provenance)> {
         let loops = &self.values.flow.loops;
         let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.advance(-1));
@@ -185,20 +198,22 @@ impl UnitRecorder<'_, '_> {
         let previous = |atom: &str| {
             counter
                 .as_ref()
-                .filter(|(own, _)| own == atom)
-                .map(|(own, by)| shifted(&TextualSum::atom(own.clone()), *by))
+                .filter(|(counter_name, _)| counter_name == atom)
+                .map(|(counter_name, offset)| shifted(&TextualSum::atom(counter_name.clone()), *offset))
         };
         let (mut reads, mut seen, mut pending) = (Vec::new(), FxHashSet::default(), VecDeque::from([(root, false)]));
         while let Some((position, is_carried)) = pending.pop_front()
             && !limits::exceeds!(seen.len(), MAX_SOURCES)
         {
-            let Some(source) = all.get(&position).filter(|_| seen.insert((position, is_carried))) else { continue };
-            followed.insert(position);
-            let region = if source.region.all == all[&root].region.all { 0 } else { source.region.all };
-            for (read, place) in &source.reads {
+            let Some(source) = assignments.get(&position).filter(|_| seen.insert((position, is_carried))) else {
+                continue;
+            };
+            visited_positions.insert(position);
+            let region = if source.region.all == assignments[&root].region.all { 0 } else { source.region.all };
+            for (read, provenance) in &source.reads {
                 let read =
                     if is_carried { read.map(|index| substituted_subscript(index, &previous)) } else { read.clone() };
-                reads.push((ElementRead { region, ..read }, place.clone()));
+                reads.push((ElementRead { region, ..read }, provenance.clone()));
             }
             let carries = |next: FlowPosition| next > root && loops.innermost(next) == loops.innermost(root);
             pending.extend(source.sources.iter().map(|&next| (next, is_carried || carries(next))));
@@ -213,27 +228,29 @@ impl UnitRecorder<'_, '_> {
         indices: &[SymbolicSubscript],
         region: &GuardedRegion,
         reads: Vec<(ElementRead, Provenance)>,
-        place: Provenance,
+        provenance: Provenance,
     ) -> Footprint {
         let (values, file) = (self.values, self.values.file);
         let origins = solved_for_origins(indices);
         let counter = |atom: &str| values.counters.get(as_counter(atom)?);
-        let named = |atom: &str| Some(TextualSum::atom(file.text(counter(atom)?.name).to_owned()));
-        let without_counters = |index: &SymbolicSubscript, own: Option<usize>| {
-            let solved = |atom: &str| origins.get(atom).filter(|(at, _)| Some(*at) != own).map(|(_, sum)| sum.clone());
+        let counter_name = |atom: &str| Some(TextualSum::atom(file.text(counter(atom)?.name).to_owned()));
+        let without_counters = |index: &SymbolicSubscript, own_dimension: Option<usize>| {
+            let solved = |atom: &str| {
+                origins.get(atom).filter(|(dimension, _)| Some(*dimension) != own_dimension).map(|(_, sum)| sum.clone())
+            };
             let mut index = substituted_subscript(index, &solved);
             // The range of a counter depends only on earlier counters, so the last counter goes first.
-            let mut done = values.counters.len();
+            let mut counter_limit = values.counters.len();
             while let text = index.to_string()
                 && !limits::exceeds!(text.len(), MAX_INDEX_LENGTH)
-                && let Some(&last) = counters_in(&text).range(..done).next_back()
+                && let Some(&last) = counters_in(&text).range(..counter_limit).next_back()
                 && let Some(range) = region.range(values, last)
             {
                 let atom = counter_atom(last);
                 index = swept(&index, &atom, solved(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
-                done = last;
+                counter_limit = last;
             }
-            substituted_subscript(&index, &named)
+            substituted_subscript(&index, &counter_name)
         };
         let header = |index: &SymbolicSubscript| {
             let counter = values.counters.get(counters_in(&index.to_string()).pop_last()?)?;
@@ -244,12 +261,18 @@ impl UnitRecorder<'_, '_> {
         Footprint {
             kind: FootprintKind::Assignment,
             target: target.to_owned(),
-            range: indices.iter().enumerate().map(|(at, index)| without_counters(index, Some(at))).collect(),
-            written: indices.iter().map(|index| substituted_subscript(index, &named)).collect(),
+            range: indices
+                .iter()
+                .enumerate()
+                .map(|(dimension, index)| without_counters(index, Some(dimension)))
+                .collect(),
+            written: indices.iter().map(|index| substituted_subscript(index, &counter_name)).collect(),
             loops: indices.iter().map(header).collect(),
-            reads: reads.map(|(read, place)| (read.map(|index| without_counters(index, None)), place)).collect(),
+            reads: reads
+                .map(|(read, provenance)| (read.map(|index| without_counters(index, None)), provenance))
+                .collect(),
             region: region.others,
-            place,
+            place: provenance,
         }
     }
 }

@@ -30,17 +30,17 @@ impl GuardedRegion {
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
         let (tree, id) = (values.file.tree, values.flow.statements[position]);
         let (mut region, mut tests) = (GuardedRegion::default(), Vec::new());
-        let around = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
-        for construct in around.take(CONTEXT).collect::<Vec<_>>().into_iter().rev() {
+        let enclosing_constructs = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
+        for construct in enclosing_constructs.take(CONTEXT).collect::<Vec<_>>().into_iter().rev() {
             let headers = &tree.constructs[construct].headers;
-            let passed = &headers[..headers.partition_point(|&header| header < id)];
-            for header in &passed[passed.len().saturating_sub(CONTEXT)..] {
-                let (statement, is_taken) = (&tree.statements[*header], passed.last() == Some(header));
-                let Some(at) = values.flow.position(*header) else { continue };
+            let preceding_headers = &headers[..headers.partition_point(|&header| header < id)];
+            for header in &preceding_headers[preceding_headers.len().saturating_sub(CONTEXT)..] {
+                let (statement, is_taken) = (&tree.statements[*header], preceding_headers.last() == Some(header));
+                let Some(header_position) = values.flow.position(*header) else { continue };
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
-                    add_conjuncts(&mut tests, at, condition, is_taken);
+                    add_conjuncts(&mut tests, header_position, condition, is_taken);
                 } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
-                    region.add(&values.context(at).text(statement.span), false);
+                    region.add(&values.context(header_position).text(statement.span), false);
                 }
             }
         }
@@ -49,11 +49,11 @@ impl GuardedRegion {
         }
         // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
         for pass in 1..=PASSES {
-            tests.retain(|&(at, condition, holds)| {
-                let restricted = region.restricted(values, at, condition, holds);
+            tests.retain(|&(test_position, condition, is_true)| {
+                let restricted = region.restricted(values, test_position, condition, is_true);
                 let is_postponed = restricted.is_none() && pass < PASSES;
                 if !is_postponed {
-                    region.add(&format!("{holds} {}", text_of(condition, &tree.names)), restricted.is_some());
+                    region.add(&format!("{is_true} {}", text_of(condition, &tree.names)), restricted.is_some());
                 }
                 region.narrowed.extend(restricted);
                 is_postponed
@@ -78,29 +78,31 @@ impl GuardedRegion {
     fn restricted(
         &self,
         values: &UnitValues<'_>,
-        at: FlowPosition,
+        position: FlowPosition,
         comparison: &Expression,
-        holds: bool,
+        is_true: bool,
     ) -> Option<(usize, SymbolicSubscript)> {
         use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
         let ExpressionKind::Binary(operations) = &unparenthesised(comparison).kind else { return None };
-        if holds && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
-            let mut parts = operations.operands().map(|operand| self.restricted(values, at, operand, true));
+        if is_true && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
+            let mut parts = operations.operands().map(|operand| self.restricted(values, position, operand, true));
             let (counter, first) = parts.next()??;
-            let union = parts.try_fold(first, |union, part| continued(&union, &part.filter(|one| one.0 == counter)?.1));
+            let union = parts.try_fold(first, |union, part| {
+                continued(&union, &part.filter(|restriction| restriction.0 == counter)?.1)
+            });
             return Some((counter, union?));
         }
         let [(operator, right)] = operations.rest.as_slice() else { return None };
-        let difference = plus(&values.sum(at, &operations.first), -1, &values.sum(at, right));
+        let difference = plus(&values.sum(position, &operations.first), -1, &values.sum(position, right));
         let (atom, sign) = difference.terms().max_by_key(|(atom, _)| as_counter(atom))?;
         let counter = as_counter(atom).filter(|_| operator.is_relational() && matches!(sign, 1 | -1))?;
         let limit = plus(&TextualSum::atom(atom.clone()), -sign, &difference);
         let range = self.range(values, counter)?;
         let (lower, upper) = ends(range)?;
-        let less = matches!(operator, Less | LessEqual | NotEqual) == holds;
-        let greater = matches!(operator, Greater | GreaterEqual | NotEqual) == holds;
-        let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != holds);
-        let (below, above) = if sign > 0 { (less, greater) } else { (greater, less) };
+        let allows_less = matches!(operator, Less | LessEqual | NotEqual) == is_true;
+        let allows_greater = matches!(operator, Greater | GreaterEqual | NotEqual) == is_true;
+        let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != is_true);
+        let (below, above) = if sign > 0 { (allows_less, allows_greater) } else { (allows_greater, allows_less) };
         let (cut_below, cut_above) = if !below && !above {
             return Some((counter, SymbolicSubscript::Index(limit)));
         } else if below && above && lower == upper {
@@ -120,19 +122,19 @@ impl GuardedRegion {
 /// Splits a condition into the tests that it implies, each with its position and its truth value.
 fn add_conjuncts<'t>(
     tests: &mut Vec<(FlowPosition, &'t Expression, bool)>,
-    at: FlowPosition,
+    position: FlowPosition,
     condition: &'t Expression,
-    holds: bool,
+    is_true: bool,
 ) {
     let (condition, conjunction) =
-        (unparenthesised(condition), if holds { BinaryOperator::And } else { BinaryOperator::Or });
+        (unparenthesised(condition), if is_true { BinaryOperator::And } else { BinaryOperator::Or });
     if let ExpressionKind::Unary(UnaryOperator::Not, inner) = &condition.kind {
-        add_conjuncts(tests, at, inner, !holds);
+        add_conjuncts(tests, position, inner, !is_true);
     } else if let ExpressionKind::Binary(operations) = &condition.kind
         && operations.rest.iter().all(|(operator, _)| *operator == conjunction)
     {
-        operations.operands().for_each(|operand| add_conjuncts(tests, at, operand, holds));
+        operations.operands().for_each(|operand| add_conjuncts(tests, position, operand, is_true));
     } else {
-        tests.push((at, condition, holds));
+        tests.push((position, condition, is_true));
     }
 }

@@ -71,7 +71,7 @@ impl<'t> UnitValues<'t> {
             });
         }
         effects.uses.sort_unstable();
-        effects.uses.dedup_by_key(|used| (used.position, used.variable));
+        effects.uses.dedup_by_key(|variable_use| (variable_use.position, variable_use.variable));
         let flow = unit_flow(tree, resolved, unit, statements, effects);
         let (counters, constants, assigned) = Default::default();
         let mut values = UnitValues { file, flow, counters, constants, assigned };
@@ -99,7 +99,8 @@ impl<'t> UnitValues<'t> {
     fn open_loops(&mut self, header: FlowPosition) {
         let kind = &self.statement(header).kind;
         let mut open = |name, first, last, step: Option<&Expression>| {
-            let range = triplet(self.sum(header, first), self.sum(header, last), step.map(|by| self.sum(header, by)));
+            let range =
+                triplet(self.sum(header, first), self.sum(header, last), step.map(|step| self.sum(header, step)));
             self.counters.push(Counter { name, header, range });
         };
         if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
@@ -131,7 +132,7 @@ impl<'t> UnitValues<'t> {
         self.file.resolved.symbol(self.symbol(position, name)?).type_.filter(|type_| type_.is_integer())?;
         let sum = self.sum(position, value);
         let text = SumText(&sum).to_string();
-        let is_recursive = names_in(&text).any(|other| other == self.file.text(name));
+        let is_recursive = names_in(&text).any(|mentioned_name| mentioned_name == self.file.text(name));
         (!is_recursive && !limits::exceeds!(text.len(), MAX_VALUE_LENGTH)).then_some(sum)
     }
 
@@ -140,23 +141,27 @@ impl<'t> UnitValues<'t> {
         let (symbol, components) =
             scalar_of(self.file.tree, self.file.resolved, self.flow.statements[position], scalar)?;
         let variable = self.flow.effects.variables.get(symbol, components)?;
-        self.flow.uses_at(position).find(|&used| self.flow.effects.uses[used].variable == variable)
+        self.flow.uses_at(position).find(|&use_index| self.flow.effects.uses[use_index].variable == variable)
     }
 
     /// Returns the definitions that reach a use.
-    pub(super) fn definitions(&self, used: usize) -> impl Iterator<Item = Definition> {
-        let reaching = self.flow.reaching_at_most(used, MAX_DEFINITIONS);
+    pub(super) fn definitions(&self, use_index: usize) -> impl Iterator<Item = Definition> {
+        let reaching = self.flow.reaching_at_most(use_index, MAX_DEFINITIONS);
         if reaching.is_none() {
             limits::report!(MAX_DEFINITIONS);
         }
-        reaching.into_iter().flatten().map(|one| self.flow.effects.definitions[one.definition])
+        reaching
+            .into_iter()
+            .flatten()
+            .map(|reaching_definition| self.flow.effects.definitions[reaching_definition.definition])
     }
 
     /// Returns whether a variable has no value on entry to the unit.
     pub(super) fn is_local(&self, symbol: SymbolId) -> bool {
         let variable = self.file.resolved.symbol(symbol);
-        let is_own = self.flow.statements.last().is_some_and(|&id| self.file.resolved.scope_of(id) == variable.scope);
-        is_own && !(variable.is_dummy || variable.is_saved || variable.in_common || variable.use_associated)
+        let is_in_unit_scope =
+            self.flow.statements.last().is_some_and(|&id| self.file.resolved.scope_of(id) == variable.scope);
+        is_in_unit_scope && !(variable.is_dummy || variable.is_saved || variable.in_common || variable.use_associated)
     }
 
     /// Returns the value of an expression.
@@ -211,15 +216,15 @@ impl<'t> UnitValues<'t> {
         if let SymbolKind::Parameter(Some(value)) = self.file.resolved.symbol(symbol).kind {
             self.constants.borrow_mut().insert(self.file.text(name).to_owned(), value);
         }
-        let used = self.use_of(position, reference)?;
-        let is_overwritten = matches!(self.flow.values.all[self.flow.values.of_use[used]?], SsaValue::Defined(_));
-        (is_overwritten || self.is_local(symbol)).then(|| self.reaching_value(position, used))?
+        let use_index = self.use_of(position, reference)?;
+        let is_overwritten = matches!(self.flow.values.all[self.flow.values.of_use[use_index]?], SsaValue::Defined(_));
+        (is_overwritten || self.is_local(symbol)).then(|| self.reaching_value(position, use_index))?
     }
 
     /// Returns the value that earlier assignments give to a use. A periodic index has several values: `{i-1|n}`.
-    fn reaching_value(&self, position: FlowPosition, used: usize) -> Option<TextualSum> {
+    fn reaching_value(&self, position: FlowPosition, use_index: usize) -> Option<TextualSum> {
         let (mut values, mut is_passed) = (BTreeSet::new(), false);
-        for definition in self.definitions(used) {
+        for definition in self.definitions(use_index) {
             match definition.kind {
                 DefinitionKind::Called | DefinitionKind::Passed if !definition.kills => is_passed = true,
                 DefinitionKind::Assigned if definition.position < position => {

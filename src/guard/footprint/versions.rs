@@ -57,8 +57,12 @@ pub(crate) fn compare(
 
 /// Returns the local and the qualified name of each array that a unit declares or uses.
 fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
-    let used = unit.statements.iter().flat_map(|statement| &statement.uses).map(|used| (&*used.name, &*used.array));
-    unit.arrays.iter().map(|declared| (own_name(&declared.array), declared.array.as_str())).chain(used)
+    let used_arrays = unit
+        .statements
+        .iter()
+        .flat_map(|statement| &statement.uses)
+        .map(|array_use| (&*array_use.name, &*array_use.array));
+    unit.arrays.iter().map(|declared| (own_name(&declared.array), declared.array.as_str())).chain(used_arrays)
 }
 
 /// Maps each dummy argument that disappeared to the new dummy argument in its position.
@@ -66,17 +70,19 @@ fn renamed_dummies(units: [&UnitSnapshot; 2]) -> FxHashMap<String, String> {
     let [old, new] = units.map(|unit| &unit.dummies);
     let runs =
         differences(Algorithm::Myers, old, new).into_iter().map(|run| (&old[run.old_range()], &new[run.new_range()]));
-    let pairs = runs.filter(|(was, now)| was.len() == now.len()).flat_map(|(was, now)| was.iter().zip(now));
+    let pairs = runs
+        .filter(|(old_run, new_run)| old_run.len() == new_run.len())
+        .flat_map(|(old_run, new_run)| old_run.iter().zip(new_run));
     pairs
-        .filter(|(was, now)| !new.contains(was) && !old.contains(now))
-        .map(|(was, now)| (was.clone(), now.clone()))
+        .filter(|(old_name, new_name)| !new.contains(old_name) && !old.contains(new_name))
+        .map(|(old_name, new_name)| (old_name.clone(), new_name.clone()))
         .collect()
 }
 
 fn with_names(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
     let value = |name: &str| names.get(name).cloned().map(TextualSum::atom);
     let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
-        (renamed(array, names), bounds.iter().map(|one| substituted_subscript(one, &value)).collect())
+        (renamed(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
     };
     let mut unit = UnitFootprints { bounds: unit.bounds.iter().map(rename).collect(), ..unit.clone() };
     for footprint in &mut unit.all {
@@ -91,8 +97,9 @@ fn with_names(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitF
 
 /// Renames the reads of a footprint, and removes the reads that get no name.
 fn rename_reads(footprint: &mut Footprint, name: impl Fn(&str) -> Option<String>) {
-    let rename =
-        |(read, place): (ElementRead, Provenance)| Some((ElementRead { name: name(&read.name)?, ..read }, place));
+    let rename = |(read, provenance): (ElementRead, Provenance)| {
+        Some((ElementRead { name: name(&read.name)?, ..read }, provenance))
+    };
     footprint.reads = std::mem::take(&mut footprint.reads).into_iter().filter_map(rename).collect();
 }
 
@@ -114,8 +121,12 @@ impl UnitVersions<'_, '_> {
         let added = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
         let mut changes: Vec<_> = added.filter_map(|array| difference::of_temporary(array, &new)).collect();
         let mut targets: BTreeMap<_, TargetFootprints> = BTreeMap::new();
-        old.into_iter().for_each(|one| targets.entry((one.kind, one.target.clone())).or_default().old.push(one));
-        new.into_iter().for_each(|one| targets.entry((one.kind, one.target.clone())).or_default().new.push(one));
+        old.into_iter().for_each(|footprint| {
+            targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint)
+        });
+        new.into_iter().for_each(|footprint| {
+            targets.entry((footprint.kind, footprint.target.clone())).or_default().new.push(footprint)
+        });
         for ((kind, target), mut rest) in targets {
             if kind == FootprintKind::Call {
                 changes.extend(self.changed_arguments(&target, rest));
@@ -129,13 +140,16 @@ impl UnitVersions<'_, '_> {
     }
 
     fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
-        let Some([was, now]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
-        let names = renamed_dummies([was, now]);
-        calls.old.iter_mut().for_each(|call| rename_reads(call, |at| Some(renamed(dummy_name(was, at)?, &names))));
-        calls.new.iter_mut().for_each(|call| rename_reads(call, |at| dummy_name(now, at).cloned()));
+        let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
+        let names = renamed_dummies([old_callee, new_callee]);
+        calls
+            .old
+            .iter_mut()
+            .for_each(|call| rename_reads(call, |position| Some(renamed(dummy_name(old_callee, position)?, &names))));
+        calls.new.iter_mut().for_each(|call| rename_reads(call, |position| dummy_name(new_callee, position).cloned()));
         self.pairs(&mut calls)
             .iter()
-            .filter_map(|(old, new)| difference::of_call(old, new, &now.bound_dummies))
+            .filter_map(|(old, new)| difference::of_call(old, new, &new_callee.bound_dummies))
             .collect()
     }
 
@@ -144,10 +158,10 @@ impl UnitVersions<'_, '_> {
     fn inquiries(&self) -> FxHashMap<String, TextualSum> {
         let mut values = FxHashMap::default();
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
-        arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|one| one.upper().is_some()));
+        arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|dimension| dimension.upper().is_some()));
         for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped.contains(array.as_str())) {
-            for (dimension, one) in bounds.iter().enumerate() {
-                let SymbolicSubscript::Section(Some(lower), upper, _) = one else { continue };
+            for (dimension, range) in bounds.iter().enumerate() {
+                let SymbolicSubscript::Section(Some(lower), upper, _) = range else { continue };
                 let [lbound, ubound, size] = ["lbound", "ubound", "size"].map(|name| inquiry(name, array, dimension));
                 let upper =
                     upper.clone().unwrap_or_else(|| plus(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
@@ -162,23 +176,24 @@ impl UnitVersions<'_, '_> {
     /// Returns the footprints of one version, with values in place of the inquiries and of the constants that changed.
     fn comparable(
         &self,
-        own: &UnitFootprints,
-        other: &UnitFootprints,
+        version: &UnitFootprints,
+        other_version: &UnitFootprints,
         inquiries: &FxHashMap<String, TextualSum>,
     ) -> Vec<Footprint> {
         let changed = |name: &str| {
-            let value = own.constants.get(name)?;
-            (value != other.constants.get(name)?).then(|| TextualSum::constant(*value))
+            let value = version.constants.get(name)?;
+            (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
         };
-        let is_kept = |text: &str| !names_in(text).any(|name| self.reshaped.contains(name));
-        let mut all = own.all.clone();
-        all.retain(|footprint| is_kept(&footprint.target) && is_kept(&list(Some(&footprint.range))));
-        for footprint in &mut all {
-            footprint.reads.retain(|read, _| is_kept(&read.text()));
+        let avoids_reshaped = |text: &str| !names_in(text).any(|name| self.reshaped.contains(name));
+        let mut footprints = version.all.clone();
+        footprints
+            .retain(|footprint| avoids_reshaped(&footprint.target) && avoids_reshaped(&list(Some(&footprint.range))));
+        for footprint in &mut footprints {
+            footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
             footprint.substitute(&|atom| inquiries.get(atom).cloned());
             footprint.substitute(&changed);
         }
-        all
+        footprints
     }
 
     /// Pairs footprints, and replaces a named constant by its value if the counterpart has a number in its place. Two
@@ -195,12 +210,13 @@ impl UnitVersions<'_, '_> {
         };
         let mut pairs = target.take_pairs();
         for (old, new) in &mut pairs {
-            let (was, now) = (constants(old), constants(new));
-            if was.keys().all(|name| was.get(name) <= now.get(name))
-                || now.keys().all(|name| now.get(name) <= was.get(name))
+            let (old_counts, new_counts) = (constants(old), constants(new));
+            if old_counts.keys().all(|name| old_counts.get(name) <= new_counts.get(name))
+                || new_counts.keys().all(|name| new_counts.get(name) <= old_counts.get(name))
             {
-                let number =
-                    |name: &str| value(name).filter(|_| was.get(name) != now.get(name)).map(TextualSum::constant);
+                let number = |name: &str| {
+                    value(name).filter(|_| old_counts.get(name) != new_counts.get(name)).map(TextualSum::constant)
+                };
                 old.substitute(&number);
                 new.substitute(&number);
             }

@@ -102,15 +102,15 @@ pub(super) const MAX_FACTS: usize = 1000;
 pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
     let mut checked = CheckedData::default();
     let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
-    for (index, of) in data.iter().enumerate() {
-        let Some(file) = plan.files.get(of.file) else { continue };
-        match open(of) {
+    for (index, data_file) in data.iter().enumerate() {
+        let Some(file) = plan.files.get(data_file.file) else { continue };
+        match open(data_file) {
             Ok(mut cursor) => {
                 if goes_back(&plan.steps) {
                     cursor.keep_lines();
                 }
-                let reading = OpenDataFile {
-                    data: of,
+                let open_file = OpenDataFile {
+                    data: data_file,
                     cursor,
                     list: ListReader::new(file.decimal_comma),
                     formatted: FormattedReader::new(),
@@ -125,9 +125,9 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
                     decimal_comma: file.decimal_comma,
                     blank_zero: file.blank_zero,
                 };
-                files[of.file] = Some((index, reading));
+                files[data_file.file] = Some((index, open_file));
             }
-            Err(error) => checked.unreadable.push((of.path.clone(), error.to_string())),
+            Err(error) => checked.unreadable.push((data_file.path.clone(), error.to_string())),
         }
     }
     let cells = Store::new(&plan.variables);
@@ -224,7 +224,7 @@ impl<'p> Checker<'p, '_> {
                 Go::On => {}
                 // Whatever the step does, the next one follows. Inside a repetition, continuing might never terminate.
                 Go::Abort if self.repetitions == 0 && !may_leave(step, 0) => self.give_up(step),
-                go => return go,
+                control => return control,
             }
         }
         Go::On
@@ -233,43 +233,44 @@ impl<'p> Checker<'p, '_> {
     fn step(&mut self, step: &'p Step) -> Go {
         match step {
             Step::Read(read) => self.read(read),
-            Step::Set(place, value) => {
-                self.set(place, value);
+            Step::Set(target, value) => {
+                self.set(target, value);
                 Go::On
             }
             Step::Allocate(variable, bounds) => {
                 let evaluator = self.evaluator(false);
-                let value = |it: &DataExpression| evaluator.integer(it).and_then(|it| i64::try_from(it).ok());
+                let value =
+                    |bound: &DataExpression| evaluator.integer(bound).and_then(|integer| i64::try_from(integer).ok());
                 let bounds = bounds.iter().map(|[lower, upper]| [value(lower), value(upper)]).collect();
                 self.cells.allocate(*variable, bounds);
                 Go::On
             }
             Step::Forget(variables) => {
-                variables.iter().for_each(|it| self.cells.forget(*it));
+                variables.iter().for_each(|variable| self.cells.forget(*variable));
                 Go::On
             }
             Step::Repeat(repeat) => {
                 self.repetitions += 1;
                 let outer = self.limits.len();
                 self.limits.extend(repeat.count.as_ref().map(|count| (count.variable, &count.upper)));
-                let go = self.repeat(repeat);
+                let control = self.repeat(repeat);
                 self.limits.truncate(outer);
                 self.repetitions -= 1;
-                go
+                control
             }
             Step::Block(steps) => match self.steps(steps) {
                 Go::Exit(1) => Go::On,
                 Go::Exit(level) => Go::Exit(level - 1),
                 Go::Cycle(level) => Go::Cycle(level.saturating_sub(1)),
-                go @ (Go::On | Go::End | Go::Abort | Go::Lost) => go,
+                control @ (Go::On | Go::End | Go::Abort | Go::Lost) => control,
             },
-            Step::Exit(when, level) => match self.evaluator(true).truth(when) {
+            Step::Exit(condition, level) => match self.evaluator(true).truth(condition) {
                 Some(true) if *level == 0 => Go::End,
                 Some(true) => Go::Exit(*level),
                 Some(false) => Go::On,
                 None => Go::Abort,
             },
-            Step::Cycle(when, level) => match self.evaluator(true).truth(when) {
+            Step::Cycle(condition, level) => match self.evaluator(true).truth(condition) {
                 Some(true) => Go::Cycle(*level),
                 Some(false) => Go::On,
                 None => Go::Abort,
@@ -322,11 +323,11 @@ impl<'p> Checker<'p, '_> {
                 Some(false) => {}
                 None if self.guesses(branch) => return self.steps(&branch.of),
                 None => {
-                    let all = || branches.iter().flat_map(|branch| &branch.of);
-                    if all().any(may_read) {
+                    let branch_steps = || branches.iter().flat_map(|branch| &branch.of);
+                    if branch_steps().any(may_read) {
                         return Go::Abort;
                     }
-                    all().for_each(|step| self.give_up(step));
+                    branch_steps().for_each(|step| self.give_up(step));
                     return Go::On;
                 }
             }
@@ -397,7 +398,7 @@ impl<'p> Checker<'p, '_> {
                 Go::Exit(1) => return Go::On,
                 Go::Exit(level) => return Go::Exit(level - 1),
                 Go::Cycle(level) => return Go::Cycle(level - 1),
-                go @ (Go::End | Go::Abort | Go::Lost) => return go,
+                control @ (Go::End | Go::Abort | Go::Lost) => return control,
             }
             // An uncounted repetition never ends if it reads nothing new.
             if rounds.is_none() {
@@ -417,15 +418,15 @@ impl<'p> Checker<'p, '_> {
                 self.lose(read.file);
                 self.forget_items(read);
                 read.then.iter().for_each(|step| self.give_up(step));
-                for caught in [&read.end, &read.error].into_iter().flatten() {
-                    if let Some(steps) = caught.steps() {
+                for handler in [&read.end, &read.error].into_iter().flatten() {
+                    if let Some(steps) = handler.steps() {
                         steps.iter().for_each(|step| self.give_up(step));
                     }
                 }
             }
-            Step::Set(place, _) => variable_of(place).iter().for_each(|it| self.cells.forget(*it)),
+            Step::Set(target, _) => variable_of(target).iter().for_each(|variable| self.cells.forget(*variable)),
             Step::Allocate(variable, _) => self.cells.forget(*variable),
-            Step::Forget(variables) => variables.iter().for_each(|it| self.cells.forget(*it)),
+            Step::Forget(variables) => variables.iter().for_each(|variable| self.cells.forget(*variable)),
             Step::Block(steps) => steps.iter().for_each(|step| self.give_up(step)),
             Step::Repeat(repeat) => {
                 repeat.count.iter().for_each(|count| self.cells.forget(count.variable));
@@ -460,7 +461,7 @@ impl<'p> Checker<'p, '_> {
     pub(super) fn forget_items(&mut self, read: &'p ReadStep) {
         fn each(item: &PlanItem, cells: &mut Store) {
             match item {
-                PlanItem::Value(place, _) => variable_of(place).iter().for_each(|it| cells.forget(*it)),
+                PlanItem::Value(target, _) => variable_of(target).iter().for_each(|variable| cells.forget(*variable)),
                 PlanItem::Loop(variable, .., items) => {
                     cells.forget(*variable);
                     items.iter().for_each(|item| each(item, cells));
@@ -470,19 +471,19 @@ impl<'p> Checker<'p, '_> {
         }
         read.items.iter().for_each(|item| each(item, &mut self.cells));
         if let PlannedForm::Namelist(_, variables) = &read.form {
-            variables.iter().for_each(|it| self.cells.forget(it.variable));
+            variables.iter().for_each(|member| self.cells.forget(member.variable));
         }
     }
 
-    fn set(&mut self, place: &DataExpression, value: &DataExpression) {
+    fn set(&mut self, target: &DataExpression, value: &DataExpression) {
         let data = self.evaluator(false).data(value);
-        let Some(variable) = variable_of(place) else { return };
-        let of = &self.plan.variables[variable.index()];
-        let numbers = match place {
-            DataExpression::Variable(_) if of.bounds.is_empty() => Some(vec![0]),
-            _ => self.evaluator(false).element_numbers(place),
+        let Some(variable) = variable_of(target) else { return };
+        let declaration = &self.plan.variables[variable.index()];
+        let numbers = match target {
+            DataExpression::Variable(_) if declaration.bounds.is_empty() => Some(vec![0]),
+            _ => self.evaluator(false).element_numbers(target),
         };
-        let Some(numbers) = numbers.filter(|_| !of.is_opaque) else {
+        let Some(numbers) = numbers.filter(|_| !declaration.is_opaque) else {
             self.cells.forget(variable);
             return;
         };
@@ -491,7 +492,7 @@ impl<'p> Checker<'p, '_> {
                 Data::Scalar(value) => value.as_ref(),
                 Data::Array(values) => values.get(index).and_then(Option::as_ref),
             };
-            let value = value.and_then(|value| assigned_value(value, of.data_type?));
+            let value = value.and_then(|value| assigned_value(value, declaration.data_type?));
             if let Some(cell) = self.cells.cell_mut(variable, number) {
                 *cell = Cell { value, ..Default::default() };
             }
@@ -534,12 +535,12 @@ fn goes_back(steps: &[Step]) -> bool {
     steps.iter().any(|step| matches!(step, Step::Back(_)) || step.parts().into_iter().any(goes_back))
 }
 
-/// Returns whether a plan step may end the program, or jump out of more than `around` enclosing loops and blocks.
-fn may_leave(step: &Step, around: usize) -> bool {
-    let inside = around + usize::from(matches!(step, Step::Repeat(_) | Step::Block(_)));
+/// Returns whether a plan step may end the program, or jump out of more than `depth` enclosing loops and blocks.
+fn may_leave(step: &Step, depth: usize) -> bool {
+    let inner_depth = depth + usize::from(matches!(step, Step::Repeat(_) | Step::Block(_)));
     match step {
-        Step::Exit(_, level) | Step::Cycle(_, level) => *level == 0 || *level > around,
-        _ => step.parts().into_iter().flatten().any(|step| may_leave(step, inside)),
+        Step::Exit(_, level) | Step::Cycle(_, level) => *level == 0 || *level > depth,
+        _ => step.parts().into_iter().flatten().any(|step| may_leave(step, inner_depth)),
     }
 }
 

@@ -11,22 +11,23 @@ use crate::plan::{FailurePoint, ReadStep};
 impl<'p> Checker<'p, '_> {
     /// Checks the values read so far against the conditions that must hold after a READ.
     pub(super) fn needs(&mut self, read: &'p ReadStep) {
-        for need in &read.needs {
+        for requirement in &read.needs {
             // Several elements of an array may violate a condition, and each is reported.
-            for _ in 0..if need.is_approximate { 1 } else { MAX_FACTS } {
+            for _ in 0..if requirement.is_approximate { 1 } else { MAX_FACTS } {
                 let evaluator = self.evaluator(false);
-                if evaluator.truth(&need.condition) != Some(false) {
+                if evaluator.truth(&requirement.condition) != Some(false) {
                     break;
                 }
-                let Some(origin) = evaluator.witness(&need.condition) else { break };
-                let in_string = self.item_in_string(&need.condition, origin);
-                let found = self.broken(&need.condition, origin, need.is_approximate);
-                let (place, found, fault) = in_string.unwrap_or((origin.place, found, None));
-                let kind = fault.unwrap_or_else(|| FactKind::Breaks(text(&need.condition, &self.plan.variables, true)));
-                let fault = DataFault::new(read.at, origin.file as usize, place, found, kind);
+                let Some(origin) = evaluator.witness(&requirement.condition) else { break };
+                let in_string = self.item_in_string(&requirement.condition, origin);
+                let value_text = self.broken(&requirement.condition, origin, requirement.is_approximate);
+                let (position, value_text, fault) = in_string.unwrap_or((origin.place, value_text, None));
+                let kind =
+                    fault.unwrap_or_else(|| FactKind::Breaks(text(&requirement.condition, &self.plan.variables, true)));
+                let fault = DataFault::new(read.at, origin.file as usize, position, value_text, kind);
                 self.add(DataFault {
-                    failure: Some(need.failure.clone()),
-                    is_approximate: need.is_approximate,
+                    failure: Some(requirement.failure.clone()),
+                    is_approximate: requirement.is_approximate,
                     ..fault
                 });
             }
@@ -34,13 +35,13 @@ impl<'p> Checker<'p, '_> {
     }
 
     /// Returns the text of the value that was read at `origin` into a variable of the violated condition. Marks that
-    /// value as invalid unless `is_kept` is set.
-    fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, is_kept: bool) -> String {
+    /// value as invalid unless `keeps_value` is set.
+    fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, keeps_value: bool) -> String {
         let mut variables = Vec::new();
         condition.variables(&mut |variable| variables.push(variable));
         for variable in variables {
             if let Some(cell) = self.cells.find(variable, origin) {
-                cell.is_broken |= !is_kept;
+                cell.is_broken |= !keeps_value;
                 return cell.value.as_ref().map_or(String::new(), ToString::to_string);
             }
         }
@@ -55,15 +56,15 @@ impl<'p> Checker<'p, '_> {
         origin: ReadOrigin,
     ) -> Option<(DataPosition, String, Option<FactKind>)> {
         let DataExpression::FromText(read) = condition else {
-            let mut found = None;
-            condition.each_part(&mut |part| found = found.take().or_else(|| self.item_in_string(part, origin)));
-            return found;
+            let mut item = None;
+            condition.each_part(&mut |part| item = item.take().or_else(|| self.item_in_string(part, origin)));
+            return item;
         };
         let evaluator = self.evaluator(false);
         let Value::Character(text) = evaluator.scalar(&read.text)? else { return None };
         let (index, scanned) = scan_text(read, &text)?;
         let (name, data_type) = read.items[index].clone();
-        let (at, found, fault) = match scanned {
+        let (field_position, value_text, fault) = match scanned {
             Scanned::Value(field) if !read.is_status => (field.place, field.value?.to_string(), None),
             Scanned::Bad(fault) => (fault.place, fault.text.clone(), Some(FactKind::of_value(&fault, name, data_type))),
             Scanned::Value(_) | Scanned::Null | Scanned::End => return None,
@@ -72,25 +73,25 @@ impl<'p> Checker<'p, '_> {
             DataExpression::Substring(_, from, _) => u32::try_from(evaluator.integer(from)?).ok()?,
             _ => 1,
         };
-        let column = origin.place.column.saturating_add(first).saturating_add(at.column).saturating_sub(2);
-        let place = DataPosition { column, ..origin.place };
-        (evaluator.witness(&read.text) == Some(origin)).then_some((place, found, fault))
+        let column = origin.place.column.saturating_add(first).saturating_add(field_position.column).saturating_sub(2);
+        let position = DataPosition { column, ..origin.place };
+        (evaluator.witness(&read.text) == Some(origin)).then_some((position, value_text, fault))
     }
 
     /// Reports the data value that makes an input item exceed an upper bound of its array. In `(a(i), i = 1, n)`, that
     /// value is the loop limit `n`; in `a(k)`, it is the subscript `k`.
-    pub(super) fn check_capacity(&mut self, read: &'p ReadStep, place: &'p DataExpression) {
+    pub(super) fn check_capacity(&mut self, read: &'p ReadStep, reference: &'p DataExpression) {
         let last = |subscript: &'p DataSubscript| match subscript {
             DataSubscript::Index(index) => Some(index),
             DataSubscript::Range(_, upper, step) => upper.as_ref().filter(|_| step.is_none()),
         };
-        let (array, subscripts): (_, Vec<Option<&DataExpression>>) = match place {
+        let (array, subscripts): (_, Vec<Option<&DataExpression>>) = match reference {
             DataExpression::Element(array, subscripts) => (*array, subscripts.iter().map(Some).collect()),
             DataExpression::Section(array, subscripts) => (*array, subscripts.iter().map(last).collect()),
             _ => return,
         };
         let (plan, evaluator) = (self.plan, self.evaluator(false));
-        let is_empty = || evaluator.element_numbers(place).is_some_and(|numbers| numbers.is_empty());
+        let is_empty = || evaluator.element_numbers(reference).is_some_and(|numbers| numbers.is_empty());
         let exceeded =
             subscripts.into_iter().zip(&plan.variables[array.index()].bounds).find_map(|(subscript, bounds)| {
                 // Old programs declare dummy arrays with one element.

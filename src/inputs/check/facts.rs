@@ -41,8 +41,17 @@ pub struct DataFault {
 
 impl DataFault {
     /// Creates a certain fault that causes no failure.
-    pub(super) fn new(read: PlanSite, data: usize, place: DataPosition, found: String, kind: FactKind) -> Self {
-        DataFault { data, place, found, kind, read, failure: None, catches: Catches::Not, is_approximate: false }
+    pub(super) fn new(read: PlanSite, data: usize, position: DataPosition, text: String, kind: FactKind) -> Self {
+        DataFault {
+            data,
+            place: position,
+            found: text,
+            kind,
+            read,
+            failure: None,
+            catches: Catches::Not,
+            is_approximate: false,
+        }
     }
 
     /// Records that the fault makes the READ fail. `handler` is the program's reaction, such as its `ERR=` branch.
@@ -71,11 +80,11 @@ pub enum Catches {
 
 impl Catches {
     /// Classifies a program's handler for a failed READ, such as its `ERR=` branch.
-    pub(super) fn new(caught: Option<&Caught>) -> Self {
-        match caught {
+    pub(super) fn new(handler: Option<&Caught>) -> Self {
+        match handler {
             Some(Caught::Perhaps(_)) => Catches::Perhaps,
             Some(Caught::Steps(steps)) => match steps.last() {
-                Some(Step::Exit(when, 0)) if when.is_logical(true) => Catches::Ends,
+                Some(Step::Exit(condition, 0)) if condition.is_logical(true) => Catches::Ends,
                 _ => Catches::GoesOn,
             },
             Some(Caught::Fails(_)) | None => Catches::Not,
@@ -134,32 +143,34 @@ impl FactKind {
         variables: &[NamelistVariable],
     ) -> Option<(DataPosition, String, FactKind)> {
         let name = |index: usize| variables[index].name.clone();
-        let (place, found, kind) = match event {
+        let (position, text, kind) = match event {
             NamelistEvent::Value(element, Scanned::Bad(fault)) => {
                 let kind = FactKind::of_value(fault, name(element.variable), variables[element.variable].data_type);
                 (&fault.place, &fault.text, kind)
             }
             NamelistEvent::Value(..) | NamelistEvent::Ignored(..) => return None,
-            NamelistEvent::UnknownName(place, found) => {
+            NamelistEvent::UnknownName(position, text) => {
                 let mut names = variables
                     .iter()
                     .flat_map(|variable| [variable.name.as_str(), variable.name.split('%').next().unwrap_or_default()]);
-                let nearest = nearest_name(found, &mut names).map(str::to_owned);
-                (place, found, FactKind::UnknownName(group.to_owned(), nearest))
+                let nearest = nearest_name(text, &mut names).map(str::to_owned);
+                (position, text, FactKind::UnknownName(group.to_owned(), nearest))
             }
-            NamelistEvent::Subscript(index, place, found) => (place, found, FactKind::Subscript(name(*index), false)),
-            NamelistEvent::TooMany(index, place, found) => (place, found, FactKind::Subscript(name(*index), true)),
-            NamelistEvent::Malformed(place, found) => (place, found, FactKind::NotAValue(String::new(), None)),
+            NamelistEvent::Subscript(index, position, text) => {
+                (position, text, FactKind::Subscript(name(*index), false))
+            }
+            NamelistEvent::TooMany(index, position, text) => (position, text, FactKind::Subscript(name(*index), true)),
+            NamelistEvent::Malformed(position, text) => (position, text, FactKind::NotAValue(String::new(), None)),
         };
-        Some((*place, found.clone(), kind))
+        Some((*position, text.clone(), kind))
     }
 }
 
-/// Returns the name in `names` that is most similar to `found`, ignoring case. Returns `None` if no name is similar
+/// Returns the name in `names` that is most similar to `unknown_name`, ignoring case. Returns `None` if no name is similar
 /// enough to be the intended name.
-pub(crate) fn nearest_name<'n>(found: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
-    let found = found.to_ascii_lowercase();
+pub(crate) fn nearest_name<'n>(unknown_name: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
+    let unknown_name = unknown_name.to_ascii_lowercase();
     let (distance, name) =
-        names.map(|name| (strsim::damerau_levenshtein(&found, &name.to_ascii_lowercase()), name)).min()?;
-    (distance <= found.len().max(name.len()).div_ceil(3)).then_some(name)
+        names.map(|name| (strsim::damerau_levenshtein(&unknown_name, &name.to_ascii_lowercase()), name)).min()?;
+    (distance <= unknown_name.len().max(name.len()).div_ceil(3)).then_some(name)
 }

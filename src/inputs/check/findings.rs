@@ -14,44 +14,44 @@ pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Find
     facts.iter().filter_map(|fact| Some(finding(plan, data.get(fact.data)?, fact))).collect()
 }
 
-/// Returns the rule and the message for a fault. `found` is the text at the fault.
-pub(crate) fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, String) {
+/// Returns the rule and the message for a fault. `text` is the text at the fault.
+pub(crate) fn fault_message(kind: &FactKind, text: &str) -> (&'static Rule, String) {
     match kind {
-        FactKind::NotAValue(name, Some(of)) => (
+        FactKind::NotAValue(name, Some(data_type)) => (
             &rules::NOT_A_VALUE_OF_ITS_TYPE,
-            format!("{} is not a valid {} value for '{name}'", quoted(found), type_name(*of)),
+            format!("{} is not a valid {} value for '{name}'", quoted(text), type_name(*data_type)),
         ),
         FactKind::NotAValue(_, None) => (
             &rules::NOT_A_VALUE_OF_ITS_TYPE,
-            format!("'{found}' is neither a variable of the namelist group nor a value"),
+            format!("'{text}' is neither a variable of the namelist group nor a value"),
         ),
         FactKind::Breaks(condition) => {
-            (&rules::BREAKS_CONDITION, format!("{} violates the condition '{condition}'", quoted(found)))
+            (&rules::BREAKS_CONDITION, format!("{} violates the condition '{condition}'", quoted(text)))
         }
-        FactKind::EndsEarly(wanted, _) => {
-            (&rules::DATA_ENDS_EARLY, format!("The file ends before {wanted} can be read"))
+        FactKind::EndsEarly(expected_item, _) => {
+            (&rules::DATA_ENDS_EARLY, format!("The file ends before {expected_item} can be read"))
         }
         FactKind::LeftOver => (&rules::DATA_LEFT_OVER, "The program ends without reading this data".to_owned()),
         FactKind::UnknownName(group, _) => {
-            (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{found}' is not a variable of the namelist group '{group}'"))
+            (&rules::UNKNOWN_NAMELIST_VARIABLE, format!("'{text}' is not a variable of the namelist group '{group}'"))
         }
-        FactKind::Subscript(name, true) if found.is_empty() => {
+        FactKind::Subscript(name, true) if text.is_empty() => {
             (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': the repeat count is too large"))
         }
         FactKind::Subscript(name, true) => {
-            (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': '{found}' is the first extra one"))
+            (&rules::NAMELIST_SUBSCRIPT, format!("Too many values for '{name}': '{text}' is the first extra one"))
         }
-        FactKind::Subscript(name, false) if found == "(" => {
+        FactKind::Subscript(name, false) if text == "(" => {
             (&rules::NAMELIST_SUBSCRIPT, format!("Invalid subscripts for '{name}'"))
         }
         FactKind::Subscript(name, false) => {
-            (&rules::NAMELIST_SUBSCRIPT, format!("The subscript {found} is outside the bounds of '{name}'"))
+            (&rules::NAMELIST_SUBSCRIPT, format!("The subscript {text} is outside the bounds of '{name}'"))
         }
-        FactKind::Overflows(name, Some(of @ DataType::Integer(_)), _) => {
-            (&rules::VALUE_OVERFLOWS, format!("{found} does not fit into '{name}', which is {of}"))
+        FactKind::Overflows(name, Some(data_type @ DataType::Integer(_)), _) => {
+            (&rules::VALUE_OVERFLOWS, format!("{text} does not fit into '{name}', which is {data_type}"))
         }
-        FactKind::Overflows(name, Some(of @ DataType::Character(_)), _) => {
-            (&rules::VALUE_OVERFLOWS, format!("The string is truncated: '{name}' is {of}"))
+        FactKind::Overflows(name, Some(data_type @ DataType::Character(_)), _) => {
+            (&rules::VALUE_OVERFLOWS, format!("The string is truncated: '{name}' is {data_type}"))
         }
         FactKind::Overflows(name, ..) => {
             (&rules::VALUE_OVERFLOWS, format!("The value of '{name}' overflows to infinity"))
@@ -60,10 +60,10 @@ pub(crate) fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, Str
 }
 
 fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
-    let found = &fact.found;
-    let (rule, message) = fault_message(&fact.kind, found);
+    let text = &fact.found;
+    let (rule, message) = fault_message(&fact.kind, text);
     let start = LineColumn { line: fact.place.line, column: fact.place.column };
-    let length = u32::try_from(found.len()).unwrap_or(u32::MAX);
+    let length = u32::try_from(text.len()).unwrap_or(u32::MAX);
     let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };
     let mut finding = Finding::new(rule, Location { path: data.path.clone(), start, end }, message);
     fact.kind.subject().into_iter().for_each(|name| finding.concerns(name));
@@ -92,12 +92,12 @@ fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
 }
 
 /// Quotes a value for a message.
-fn quoted(found: &str) -> String {
-    if found.starts_with('\'') { found.to_owned() } else { format!("'{found}'") }
+fn quoted(text: &str) -> String {
+    if text.starts_with('\'') { text.to_owned() } else { format!("'{text}'") }
 }
 
-fn type_name(of: DataType) -> &'static str {
-    match of {
+fn type_name(data_type: DataType) -> &'static str {
+    match data_type {
         DataType::Integer(_) => "integer",
         DataType::Real(_) => "real",
         DataType::Complex(_) => "complex",
@@ -115,10 +115,10 @@ fn fails(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {
 }
 
 /// Says where the program stops, and with which message or numeric stop code.
-pub(crate) fn stop_text(place: &str, message: &str) -> String {
+pub(crate) fn stop_text(location: &str, message: &str) -> String {
     match message.parse::<i64>() {
-        Ok(code) => format!("The program stops at {place} with code {code}"),
-        Err(_) if message.is_empty() => format!("The program stops at {place}"),
-        Err(_) => format!("The program stops at {place} (\"{message}\")"),
+        Ok(code) => format!("The program stops at {location} with code {code}"),
+        Err(_) if message.is_empty() => format!("The program stops at {location}"),
+        Err(_) => format!("The program stops at {location} (\"{message}\")"),
     }
 }

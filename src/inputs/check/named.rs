@@ -29,14 +29,14 @@ pub fn split(typed: &str) -> (Option<&str>, &str) {
 /// only candidate.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
     let files = files(plan);
-    let is_named = |it: &&NamedFile<'_>| match name {
-        Some(name) => it.1 == name || it.2 == name || plan.files[it.0].expression.as_deref() == Some(name),
+    let is_named = |file: &&NamedFile<'_>| match name {
+        Some(name) => file.1 == name || file.2 == name || plan.files[file.0].expression.as_deref() == Some(name),
         None => true,
     };
-    let is_same = |it: &&NamedFile<'_>| Path::new(it.2).file_name() == path.file_name();
-    let named: Vec<NamedFile<'_>> = files.iter().filter(is_named).copied().collect();
-    let same: Vec<usize> = named.iter().filter(is_same).map(|it| it.0).collect();
-    let file = match (same.as_slice(), named.as_slice()) {
+    let has_same_file_name = |file: &&NamedFile<'_>| Path::new(file.2).file_name() == path.file_name();
+    let candidates: Vec<NamedFile<'_>> = files.iter().filter(is_named).copied().collect();
+    let exact_matches: Vec<usize> = candidates.iter().filter(has_same_file_name).map(|candidate| candidate.0).collect();
+    let file = match (exact_matches.as_slice(), candidates.as_slice()) {
         ([file], _) | (_, [(file, ..)]) => *file,
         _ => return None,
     };

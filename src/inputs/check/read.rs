@@ -56,15 +56,16 @@ impl<'p> Checker<'p, '_> {
     }
 
     fn at_end(&mut self, read: &'p ReadStep, first_line: u32) -> Go {
-        let wanted = self.wanted(read);
+        let expected_item = self.wanted(read);
         let Some((data, file)) = &mut self.files[read.file] else { return Go::Abort };
-        let (data, place) = (*data, file.cursor.place());
+        let (data, position) = (*data, file.cursor.place());
         if let Some(Caught::Steps(steps) | Caught::Perhaps(steps)) = &read.end {
             file.is_ended = true;
             return self.steps(steps);
         }
         file.is_lost = true;
-        let fault = DataFault::new(read.at, data, place, String::new(), FactKind::EndsEarly(wanted, first_line));
+        let fault =
+            DataFault::new(read.at, data, position, String::new(), FactKind::EndsEarly(expected_item, first_line));
         self.add(fault.handled_by(read.end.as_ref()));
         Go::Abort
     }
@@ -73,9 +74,9 @@ impl<'p> Checker<'p, '_> {
     fn wanted(&self, read: &ReadStep) -> String {
         match (&read.form, read.items.first()) {
             (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
-            (_, Some(PlanItem::Value(place, _))) => format!("'{}'", text(place, &self.plan.variables, true)),
+            (_, Some(PlanItem::Value(reference, _))) => format!("'{}'", text(reference, &self.plan.variables, true)),
             (_, Some(PlanItem::Loop(.., items))) => match items.first() {
-                Some(PlanItem::Value(place, _)) => format!("'{}'", text(place, &self.plan.variables, true)),
+                Some(PlanItem::Value(reference, _)) => format!("'{}'", text(reference, &self.plan.variables, true)),
                 _ => "a value".to_owned(),
             },
             _ => "a record".to_owned(),
@@ -100,49 +101,49 @@ impl<'p> Checker<'p, '_> {
         for item in &read.items {
             match self.item(read, item) {
                 Ended::Read => {}
-                other => return other,
+                outcome => return outcome,
             }
         }
         let Some((_, file)) = &mut self.files[read.file] else { return Ended::Unknown };
-        let is_there = match &read.form {
+        let has_record = match &read.form {
             PlannedForm::Format(_) => match &self.format {
                 Some(steps) => file.formatted.finish(&mut file.cursor, steps),
                 None => false,
             },
             PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list.finish(&mut file.cursor),
         };
-        if is_there { Ended::Read } else { Ended::End }
+        if has_record { Ended::Read } else { Ended::End }
     }
 
     fn item(&mut self, read: &'p ReadStep, item: &'p PlanItem) -> Ended {
         match item {
-            PlanItem::Value(place, of) => {
-                self.check_capacity(read, place);
-                let variable = variable_of(place);
-                let declared = variable.map(|it| &self.plan.variables[it.index()]);
-                let is_opaque = declared.is_none_or(|it| it.is_opaque);
-                let is_scalar = declared.is_some_and(|it| it.bounds.is_empty());
-                match place {
+            PlanItem::Value(reference, data_type) => {
+                self.check_capacity(read, reference);
+                let variable = variable_of(reference);
+                let declared = variable.map(|variable| &self.plan.variables[variable.index()]);
+                let is_opaque = declared.is_none_or(|declaration| declaration.is_opaque);
+                let is_scalar = declared.is_some_and(|declaration| declaration.bounds.is_empty());
+                match reference {
                     DataExpression::Variable(_) if is_scalar => {
-                        return self.value(read, (variable.filter(|_| !is_opaque), Some(0), *of), place);
+                        return self.value(read, (variable.filter(|_| !is_opaque), Some(0), *data_type), reference);
                     }
                     DataExpression::Element(array, subscripts) => {
                         let number = self.evaluator(false).element_of(*array, subscripts);
-                        return self.value(read, (variable.filter(|_| !is_opaque), number, *of), place);
+                        return self.value(read, (variable.filter(|_| !is_opaque), number, *data_type), reference);
                     }
                     DataExpression::Substring(..) => {
-                        variable.iter().for_each(|it| self.cells.forget(*it));
-                        return self.value(read, (None, None, *of), place);
+                        variable.iter().for_each(|variable| self.cells.forget(*variable));
+                        return self.value(read, (None, None, *data_type), reference);
                     }
                     _ => {}
                 }
-                let Some(numbers) = self.evaluator(false).element_numbers(place) else {
+                let Some(numbers) = self.evaluator(false).element_numbers(reference) else {
                     return Ended::Unknown;
                 };
                 for number in numbers {
-                    match self.value(read, (variable.filter(|_| !is_opaque), Some(number), *of), place) {
+                    match self.value(read, (variable.filter(|_| !is_opaque), Some(number), *data_type), reference) {
                         Ended::Read => {}
-                        other => return other,
+                        outcome => return outcome,
                     }
                 }
                 Ended::Read
@@ -175,12 +176,12 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    fn value(&mut self, read: &'p ReadStep, target: ReadTarget, place: &DataExpression) -> Ended {
-        let (variable, number, of) = target;
+    fn value(&mut self, read: &'p ReadStep, target: ReadTarget, reference: &DataExpression) -> Ended {
+        let (variable, number, data_type) = target;
         // A format treats the two parts of a complex number as separate items.
-        let (part, count) = match (&read.form, of) {
+        let (part, count) = match (&read.form, data_type) {
             (PlannedForm::Format(_), DataType::Complex(kind)) => (DataType::Real(kind), 2),
-            _ => (of, 1),
+            _ => (data_type, 1),
         };
         for _ in 0..count {
             let Some((data, file)) = &mut self.files[read.file] else { return Ended::Unknown };
@@ -197,12 +198,12 @@ impl<'p> Checker<'p, '_> {
             match scanned {
                 Scanned::End => return Ended::End,
                 Scanned::Bad(fault) => {
-                    if self.bad(read, data, fault, target, place) {
+                    if self.bad(read, data, fault, target, reference) {
                         return Ended::Failed;
                     }
                 }
-                scanned if count == 1 => self.store(read, data, variable, number, scanned, of),
-                _ => self.store(read, data, variable, number, Scanned::Value(unknown_field()), of),
+                scanned if count == 1 => self.store(read, data, variable, number, scanned, data_type),
+                _ => self.store(read, data, variable, number, Scanned::Value(unknown_field()), data_type),
             }
         }
         Ended::Read
@@ -216,17 +217,17 @@ impl<'p> Checker<'p, '_> {
         variable: Option<DataVariableId>,
         number: Option<usize>,
         scanned: Scanned,
-        of: DataType,
+        data_type: DataType,
     ) {
-        let Scanned::Value(Field { value, place, loss }) = scanned else { return };
+        let Scanned::Value(Field { value, place: position, loss }) = scanned else { return };
         self.order += 1;
         if loss.is_some() {
-            let name = variable.map_or(String::new(), |it| self.plan.variables[it.index()].name.clone());
-            let kind = FactKind::Overflows(name, Some(of), false);
-            let found = value.as_ref().map_or(String::new(), ToString::to_string);
-            self.add(DataFault::new(read.at, data, place, found, kind));
+            let name = variable.map_or(String::new(), |variable| self.plan.variables[variable.index()].name.clone());
+            let kind = FactKind::Overflows(name, Some(data_type), false);
+            let value_text = value.as_ref().map_or(String::new(), ToString::to_string);
+            self.add(DataFault::new(read.at, data, position, value_text, kind));
         }
-        let origin = ReadOrigin { order: self.order, file: data as u32, place };
+        let origin = ReadOrigin { order: self.order, file: data as u32, place: position };
         if let Some(variable) = variable {
             self.cells.set(variable, number, Cell { value, origin: Some(origin), is_broken: false });
         }
@@ -239,12 +240,12 @@ impl<'p> Checker<'p, '_> {
         data: usize,
         fault: Fault,
         target: ReadTarget,
-        place: &DataExpression,
+        reference: &DataExpression,
     ) -> bool {
-        let (variable, number, of) = target;
-        let name = text(place, &self.plan.variables, true);
+        let (variable, number, data_type) = target;
+        let name = text(reference, &self.plan.variables, true);
         let is_caught = Catches::new(read.error.as_ref()) != Catches::Not;
-        let kind = FactKind::of_value(&fault, name, of);
+        let kind = FactKind::of_value(&fault, name, data_type);
         self.order += 1;
         self.add(DataFault::new(read.at, data, fault.place, fault.text, kind).handled_by(read.error.as_ref()));
         if let Some(variable) = variable {
@@ -261,20 +262,21 @@ impl<'p> Checker<'p, '_> {
     }
 
     fn namelist(&mut self, read: &'p ReadStep, group: &str, variables: &'p [PlanGroupVariable]) -> Ended {
-        let described: Option<Vec<NamelistVariable>> = variables.iter().map(|it| self.described(it)).collect();
-        let Some(described) = described else { return Ended::Unknown };
+        let descriptions: Option<Vec<NamelistVariable>> =
+            variables.iter().map(|member| self.described(member)).collect();
+        let Some(descriptions) = descriptions else { return Ended::Unknown };
         let Some((data, file)) = &mut self.files[read.file] else { return Ended::Unknown };
         let data = *data;
         let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         let mut events = Vec::new();
-        let meet = &mut |event| events.push(event);
-        let GroupRead { end, fails } = read_group(&mut file.cursor, group, &described, comma, meet);
-        let handler = if fails == Some(Fails::End) { &read.end } else { &read.error };
+        let on_event = &mut |event| events.push(event);
+        let GroupRead { end, fails: failure } = read_group(&mut file.cursor, group, &descriptions, comma, on_event);
+        let handler = if failure == Some(Fails::End) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
         let base = self.order;
         for event in events {
-            if let Some((place, found, kind)) = FactKind::of_event(&event, group, &described) {
-                self.add(DataFault::new(read.at, data, place, found, kind).handled_by(handler.as_ref()));
+            if let Some((position, text, kind)) = FactKind::of_event(&event, group, &descriptions) {
+                self.add(DataFault::new(read.at, data, position, text, kind).handled_by(handler.as_ref()));
             }
             let NamelistEvent::Value(NamelistElement { variable: index, number, substring }, mut scanned) = event
             else {
@@ -292,23 +294,23 @@ impl<'p> Checker<'p, '_> {
             if let (Some(part), Scanned::Value(field)) = (substring, &mut scanned) {
                 let old = variable.zip(number).and_then(|(variable, number)| self.cells.element(variable, number));
                 let old = old.and_then(|cell| cell.value.as_ref());
-                field.value = with_part(old, described[index].data_type, part, field.value.as_ref());
+                field.value = with_part(old, descriptions[index].data_type, part, field.value.as_ref());
             }
-            self.store(read, data, variable, number, scanned, described[index].data_type);
+            self.store(read, data, variable, number, scanned, descriptions[index].data_type);
         }
         self.order = base + ((variables.len() as u64 + 1) << GROUP_BITS);
         match end {
-            _ if fails == Some(Fails::End) && is_caught => Ended::End,
-            _ if fails == Some(Fails::Error) && is_caught => Ended::Failed,
+            _ if failure == Some(Fails::End) && is_caught => Ended::End,
+            _ if failure == Some(Fails::Error) && is_caught => Ended::Failed,
             GroupEnd::Complete => Ended::Read,
             GroupEnd::Missing | GroupEnd::Open => Ended::End,
         }
     }
 
-    fn described(&self, of: &PlanGroupVariable) -> Option<NamelistVariable> {
-        let variable = &self.plan.variables[of.variable.index()];
+    fn described(&self, member: &PlanGroupVariable) -> Option<NamelistVariable> {
+        let variable = &self.plan.variables[member.variable.index()];
         let bounds = variable.bounds.iter().map(|bounds| bounds[0].zip(bounds[1])).collect();
-        let (name, dimensions) = (of.name.clone(), of.dimensions.clone());
+        let (name, dimensions) = (member.name.clone(), member.dimensions.clone());
         Some(NamelistVariable { name, data_type: variable.data_type?, bounds, dimensions })
     }
 }
@@ -332,9 +334,14 @@ fn unknown_field() -> Field {
 
 /// Replaces the characters `first` to `last` of a string with `part`. Returns `None` unless both the string and `part`
 /// are known.
-fn with_part(old: Option<&Value>, of: DataType, (first, last): (usize, usize), part: Option<&Value>) -> Option<Value> {
+fn with_part(
+    old: Option<&Value>,
+    data_type: DataType,
+    (first, last): (usize, usize),
+    part: Option<&Value>,
+) -> Option<Value> {
     let (DataType::Character(Some(length)), Some(Value::Character(old)), Some(Value::Character(part))) =
-        (of, old, part)
+        (data_type, old, part)
     else {
         return None;
     };

@@ -5,20 +5,20 @@ use crate::expression::{DataExpression, DataVariableId};
 
 /// Returns the variables that a READ may define.
 pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
-    let mut found = Vec::new();
+    let mut definitions = Vec::new();
     if let ReadForm::Namelist(_, variables) = &read.form {
-        found.extend(variables.iter().map(|it| it.variable));
+        definitions.extend(variables.iter().map(|member| member.variable));
     }
-    read.items.iter().for_each(|item| add(item, &mut found));
-    found
+    read.items.iter().for_each(|item| add(item, &mut definitions));
+    definitions
 }
 
-fn add(item: &InputItem, found: &mut Vec<DataVariableId>) {
+fn add(item: &InputItem, definitions: &mut Vec<DataVariableId>) {
     match item {
-        InputItem::Reference(place, _) => found.extend(variable_of(place)),
+        InputItem::Reference(reference, _) => definitions.extend(variable_of(reference)),
         InputItem::Loop { variable, items, .. } => {
-            found.push(*variable);
-            items.iter().for_each(|item| add(item, found));
+            definitions.push(*variable);
+            items.iter().for_each(|item| add(item, definitions));
         }
         InputItem::Unknown(_) => {}
     }
@@ -27,10 +27,10 @@ fn add(item: &InputItem, found: &mut Vec<DataVariableId>) {
 /// Returns the variables that a node may change.
 pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
     match kind {
-        NodeKind::Assign(place, ..) => variable_of(place).into_iter().collect(),
+        NodeKind::Assign(target, ..) => variable_of(target).into_iter().collect(),
         NodeKind::Forget(variables, _) => variables.clone(),
         NodeKind::Allocate(variable, ..) => vec![*variable],
-        NodeKind::Do(of) => vec![of.variable],
+        NodeKind::Do(do_loop) => vec![do_loop.variable],
         NodeKind::Read(read) => defined_variables(read),
         NodeKind::Open(open) => open.new_unit.into_iter().collect(),
         _ => Vec::new(),
@@ -38,12 +38,12 @@ pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
 }
 
 /// Returns the variable that a reference names: `a` for `a`, `a(i)` or `a(1:n)`.
-pub(crate) fn variable_of(place: &DataExpression) -> Option<DataVariableId> {
-    match place {
+pub(crate) fn variable_of(reference: &DataExpression) -> Option<DataVariableId> {
+    match reference {
         DataExpression::Variable(variable)
         | DataExpression::Element(variable, _)
         | DataExpression::Section(variable, _) => Some(*variable),
-        DataExpression::Substring(of, ..) => variable_of(of),
+        DataExpression::Substring(parent, ..) => variable_of(parent),
         _ => None,
     }
 }

@@ -89,10 +89,13 @@ impl FileCode {
             }
             CalleeKey::Name(name) => name.as_str(),
         };
-        let is_visible = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module.as_deref() == module;
-        let is_meant = |it: &ProcedureCode| is_visible(it) && it.name == name;
-        let is_entry = |it: &ProcedureCode| is_visible(it) && it.entries.iter().any(|entry| entry == name);
-        let procedure = self.procedures.iter().position(is_meant).map(|index| (index, false));
+        let is_visible = |procedure: &ProcedureCode| {
+            (procedure.module.is_some() || procedure.is_external) && procedure.module.as_deref() == module
+        };
+        let is_match = |procedure: &ProcedureCode| is_visible(procedure) && procedure.name == name;
+        let is_entry =
+            |procedure: &ProcedureCode| is_visible(procedure) && procedure.entries.iter().any(|entry| entry == name);
+        let procedure = self.procedures.iter().position(is_match).map(|index| (index, false));
         procedure.or_else(|| self.procedures.iter().position(is_entry).map(|index| (index, true)))
     }
 }
@@ -443,8 +446,8 @@ pub(crate) fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
         | NodeKind::Forget(_, next)
         | NodeKind::Position(_, _, next)
         | NodeKind::Again(next) => smallvec![*next],
-        NodeKind::Branch(_, then, otherwise) => smallvec![*then, *otherwise],
-        NodeKind::Do(of) => smallvec![of.body, of.after],
+        NodeKind::Branch(_, then_node, else_node) => smallvec![*then_node, *else_node],
+        NodeKind::Do(do_loop) => smallvec![do_loop.body, do_loop.after],
         NodeKind::Read(read) => [Some(read.next), read.end, read.error].into_iter().flatten().collect(),
         NodeKind::Open(open) => smallvec![open.next],
         NodeKind::Call(call) => smallvec![call.next],
@@ -454,16 +457,16 @@ pub(crate) fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
 
 /// Returns the nodes that are reachable from `entry`, in topological order apart from loops.
 pub(crate) fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
-    let mut is_met = vec![false; nodes.len()];
+    let mut is_visited = vec![false; nodes.len()];
     let mut order = Vec::new();
     let mut pending = vec![(entry, false)];
     while let Some((node, is_done)) = pending.pop() {
         if is_done {
             order.push(node);
-        } else if !std::mem::replace(&mut is_met[node], true) {
+        } else if !std::mem::replace(&mut is_visited[node], true) {
             pending.push((node, true));
             let next = successors(&nodes[node].kind).into_iter().rev();
-            pending.extend(next.filter(|&next| !is_met[next]).map(|next| (next, false)));
+            pending.extend(next.filter(|&next| !is_visited[next]).map(|next| (next, false)));
         }
     }
     order.reverse();
@@ -476,11 +479,11 @@ pub(crate) fn reaching(
     mut pending: Vec<CodeNodeId>,
     is_allowed: &dyn Fn(CodeNodeId) -> bool,
 ) -> FxHashSet<CodeNodeId> {
-    let mut found = FxHashSet::default();
+    let mut visited = FxHashSet::default();
     while let Some(node) = pending.pop() {
-        if is_allowed(node) && found.insert(node) {
+        if is_allowed(node) && visited.insert(node) {
             pending.extend(&predecessors[node]);
         }
     }
-    found
+    visited
 }

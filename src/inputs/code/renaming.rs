@@ -5,23 +5,29 @@ use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.
-pub(crate) fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
-    let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
-    let types = match (one.data_type, other.data_type) {
+pub(crate) fn is_alike(left: &DataVariable, right: &DataVariable) -> bool {
+    let are_bounds_compatible = |left_bound: Option<i64>, right_bound: Option<i64>| {
+        left_bound == right_bound || left_bound.is_none() || right_bound.is_none()
+    };
+    let types = match (left.data_type, right.data_type) {
         (Some(DataType::Character(None)), Some(DataType::Character(_)))
         | (Some(DataType::Character(_)), Some(DataType::Character(None))) => true,
-        (one, other) => one == other,
+        (left_type, right_type) => left_type == right_type,
     };
     types
-        && one.bounds.len() == other.bounds.len()
-        && one.bounds.iter().zip(&other.bounds).all(|(one, other)| one[0] == other[0])
-        && (one.bounds.len() < 2
-            || one.bounds.iter().zip(&other.bounds).all(|(one, other)| is_bound_alike(one[1], other[1])))
+        && left.bounds.len() == right.bounds.len()
+        && left.bounds.iter().zip(&right.bounds).all(|(left_bounds, right_bounds)| left_bounds[0] == right_bounds[0])
+        && (left.bounds.len() < 2
+            || left
+                .bounds
+                .iter()
+                .zip(&right.bounds)
+                .all(|(left_bounds, right_bounds)| are_bounds_compatible(left_bounds[1], right_bounds[1])))
 }
 
 /// Rewrites an expression of a procedure in terms of the variables of the inlined program.
 pub(crate) fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
-    renamed_by(expression, &|it| mapped.get(it.index()).copied().unwrap_or(it))
+    renamed_by(expression, &|variable| mapped.get(variable.index()).copied().unwrap_or(variable))
 }
 
 /// Renames the variables of an expression.
@@ -29,13 +35,14 @@ pub(crate) fn renamed_by(
     expression: &DataExpression,
     variable: &dyn Fn(DataVariableId) -> DataVariableId,
 ) -> DataExpression {
-    let each = |parts: &[DataExpression]| parts.iter().map(|part| renamed_by(part, variable)).collect();
+    let rename_all = |parts: &[DataExpression]| parts.iter().map(|part| renamed_by(part, variable)).collect();
     expression.replaced(&|part| match part {
-        DataExpression::Variable(it) => Some(DataExpression::Variable(variable(*it))),
-        DataExpression::Element(it, parts) => Some(DataExpression::Element(variable(*it), each(parts))),
-        DataExpression::Section(it, subscripts) => {
-            let subscripts = subscripts.iter().map(|it| it.replaced(&|part| Some(renamed_by(part, variable))));
-            Some(DataExpression::Section(variable(*it), subscripts.collect()))
+        DataExpression::Variable(original) => Some(DataExpression::Variable(variable(*original))),
+        DataExpression::Element(array, parts) => Some(DataExpression::Element(variable(*array), rename_all(parts))),
+        DataExpression::Section(array, subscripts) => {
+            let subscripts =
+                subscripts.iter().map(|subscript| subscript.replaced(&|part| Some(renamed_by(part, variable))));
+            Some(DataExpression::Section(variable(*array), subscripts.collect()))
         }
         _ => None,
     })
@@ -43,7 +50,7 @@ pub(crate) fn renamed_by(
 
 pub(crate) fn renamed_item(item: &InputItem, mapped: &[DataVariableId]) -> InputItem {
     match item {
-        InputItem::Reference(place, of) => InputItem::Reference(renamed(place, mapped), *of),
+        InputItem::Reference(reference, data_type) => InputItem::Reference(renamed(reference, mapped), *data_type),
         InputItem::Loop { variable, lower, upper, step, items } => InputItem::Loop {
             variable: mapped.get(variable.index()).copied().unwrap_or(*variable),
             lower: renamed(lower, mapped),
@@ -51,6 +58,6 @@ pub(crate) fn renamed_item(item: &InputItem, mapped: &[DataVariableId]) -> Input
             step: renamed(step, mapped),
             items: items.iter().map(|item| renamed_item(item, mapped)).collect(),
         },
-        InputItem::Unknown(written) => InputItem::Unknown(written.clone()),
+        InputItem::Unknown(text) => InputItem::Unknown(text.clone()),
     }
 }

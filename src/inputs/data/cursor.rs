@@ -77,8 +77,8 @@ impl<'r> Cursor<'r> {
                 None => return false,
             },
         };
-        let Ok(at) = usize::try_from(start) else { return false };
-        (self.at, self.line_start) = (at, start);
+        let Ok(offset) = usize::try_from(start) else { return false };
+        (self.at, self.line_start) = (offset, start);
         true
     }
 
@@ -122,10 +122,10 @@ impl<'r> Cursor<'r> {
     /// Consumes bytes while they satisfy a predicate, and passes them to `take` in chunks. The predicate must reject
     /// line ends.
     #[inline]
-    pub fn consume_while(&mut self, is_of_kind: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
-        while self.peek().is_some_and(&is_of_kind) {
+    pub fn consume_while(&mut self, predicate: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
+        while self.peek().is_some_and(&predicate) {
             let rest = &self.window[self.at..];
-            let count = rest.iter().position(|&byte| !is_of_kind(byte)).unwrap_or(rest.len());
+            let count = rest.iter().position(|&byte| !predicate(byte)).unwrap_or(rest.len());
             take(&rest[..count]);
             self.at += count;
         }
@@ -206,10 +206,10 @@ impl<'r> Cursor<'r> {
         self.line_start -= dropped as isize;
         self.line_before = self.line_before.map(|start| start - dropped as isize);
         self.at -= dropped;
-        let kept = self.window.len();
-        self.window.resize(kept + CHUNK, 0);
+        let old_length = self.window.len();
+        self.window.resize(old_length + CHUNK, 0);
         let count = loop {
-            match self.reader.read(&mut self.window[kept..]) {
+            match self.reader.read(&mut self.window[old_length..]) {
                 Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
                 Err(error) => {
                     self.failure = Some(error);
@@ -218,7 +218,7 @@ impl<'r> Cursor<'r> {
                 Ok(count) => break count,
             }
         };
-        self.window.truncate(kept + count);
+        self.window.truncate(old_length + count);
         self.is_exhausted = count == 0;
         count > 0
     }

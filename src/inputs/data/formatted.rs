@@ -30,14 +30,14 @@ impl FormatSteps {
     /// Converts a parsed format to a flat sequence of steps.
     pub fn new(format: &FormatSpecification) -> Self {
         let mut steps = Vec::new();
-        let mut again = 0;
+        let mut reversion_step = 0;
         for (index, item) in format.items.iter().enumerate() {
             if index == format.reversion() {
-                again = steps.len();
+                reversion_step = steps.len();
             }
             push(&mut steps, item);
         }
-        FormatSteps { steps, again: format.has_data(format.reversion()).then_some(again) }
+        FormatSteps { steps, again: format.has_data(format.reversion()).then_some(reversion_step) }
     }
 }
 
@@ -126,9 +126,9 @@ impl FormattedReader {
         let decimal_comma = if std::mem::replace(&mut self.has_begun, true) { mode_before } else { self.decimal_comma };
         let Some(edit) = edit else {
             // The format has no descriptor left, or the file has no record left.
-            let place = self.start.unwrap_or(cursor.place());
+            let position = self.start.unwrap_or(cursor.place());
             return match self.start {
-                Some(_) => Scanned::Value(Field { value: None, place, loss: None }),
+                Some(_) => Scanned::Value(Field { value: None, place: position, loss: None }),
                 None => Scanned::End,
             };
         };
@@ -150,9 +150,9 @@ impl FormattedReader {
 
     /// Skips the rest of the record. Returns false at the end of the file.
     fn skip_record(&mut self, cursor: &mut Cursor<'_>) -> bool {
-        let is_there = self.has_record(cursor) && (self.is_used || !self.is_open);
+        let has_record = self.has_record(cursor) && (self.is_used || !self.is_open);
         self.start = None;
-        is_there
+        has_record
     }
 
     /// Ends a READ that failed.
@@ -301,18 +301,18 @@ impl FormattedReader {
         let text = &self.record[field];
         let leading = text.iter().take_while(|&&byte| byte == b' ').count();
         let first = if leading == text.len() { 0 } else { leading };
-        let place = self.place(start + first);
-        let value = |value: Option<Value>| Scanned::Value(Field { value, place, loss: None });
+        let position = self.place(start + first);
+        let value = |value: Option<Value>| Scanned::Value(Field { value, place: position, loss: None });
         let bad = |fault: NumberFault| {
             let kind = match fault {
                 NumberFault::Malformed => FaultKind::Malformed,
                 NumberFault::Overflow => FaultKind::Overflow,
             };
-            Scanned::Bad(Fault { place, text: quoted(trimmed(&text[first..])), kind })
+            Scanned::Bad(Fault { place: position, text: quoted(trimmed(&text[first..])), kind })
         };
         match (edit.letter, item) {
             (b'i' | b'g', DataType::Integer(kind)) => {
-                self.integer(text, 10, kind).map_or_else(bad, |it| value(Some(Value::Integer(it))))
+                self.integer(text, 10, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
             }
             (b'b' | b'o' | b'z', DataType::Integer(kind)) => {
                 let radix = match edit.letter {
@@ -320,15 +320,16 @@ impl FormattedReader {
                     b'o' => 8,
                     _ => 16,
                 };
-                self.integer(text, radix, kind).map_or_else(bad, |it| value(Some(Value::Integer(it))))
+                self.integer(text, radix, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
             }
             (b'f' | b'e' | b'd' | b'g', DataType::Real(kind)) => match self.real(text, edit.digits, kind) {
-                Ok((number, loss)) => Scanned::Value(Field { value: number::real_value(number, kind), place, loss }),
+                Ok((number, loss)) => {
+                    Scanned::Value(Field { value: number::real_value(number, kind), place: position, loss })
+                }
                 Err(fault) => bad(fault),
             },
-            (b'l' | b'g', DataType::Logical(_)) => {
-                logical(text).map_or_else(|| bad(NumberFault::Malformed), |it| value(Some(Value::Logical(it))))
-            }
+            (b'l' | b'g', DataType::Logical(_)) => logical(text)
+                .map_or_else(|| bad(NumberFault::Malformed), |truth_value| value(Some(Value::Logical(truth_value)))),
             (b'a' | b'g', DataType::Character(length)) => self.text(text, start, length),
             _ => value(None),
         }
@@ -337,10 +338,10 @@ impl FormattedReader {
     /// Reads a string. If the field is wider than the variable, the last characters of the field are used.
     fn text(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
         let skipped = length.map_or(0, |length| text.len().saturating_sub(length as usize));
-        let (cut, kept) = text.split_at(skipped);
+        let (cut, retained_text) = text.split_at(skipped);
         let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Cut);
         let first = text.iter().position(|&byte| byte != b' ').unwrap_or(0);
-        let value = fitted(kept, length).0;
+        let value = fitted(retained_text, length).0;
         Scanned::Value(Field { value, place: self.place(start + first), loss })
     }
 
@@ -363,7 +364,7 @@ impl FormattedReader {
             return if value > largest || value < -largest - 1 { Err(NumberFault::Overflow) } else { Ok(value) };
         }
         // Binary, octal and hexadecimal input may use the sign bit.
-        let most = if radix == 10 { largest } else { largest.saturating_mul(2).saturating_add(1) };
+        let maximum = if radix == 10 { largest } else { largest.saturating_mul(2).saturating_add(1) };
         let mut value: i128 = 0;
         for &byte in rest {
             let byte = match byte {
@@ -374,12 +375,12 @@ impl FormattedReader {
             let digit = char::from(byte).to_digit(radix).ok_or(NumberFault::Malformed)?;
             let next = value.checked_mul(i128::from(radix)).and_then(|value| value.checked_add(i128::from(digit)));
             value = next.ok_or(NumberFault::Overflow)?;
-            if value > most + i128::from(is_negative && radix == 10) {
+            if value > maximum + i128::from(is_negative && radix == 10) {
                 return Err(NumberFault::Overflow);
             }
         }
         if value > largest && radix != 10 {
-            value -= most + 1;
+            value -= maximum + 1;
         }
         Ok(if is_negative { -value } else { value })
     }
@@ -421,9 +422,9 @@ impl FormattedReader {
                 _ => Err(NumberFault::Malformed),
             };
         }
-        let mut written = Vec::with_capacity(text.len() + 8);
-        written.extend_from_slice(sign.as_bytes());
-        let mantissa = self.mantissa(rest, &mut written)?;
+        let mut normalised_text = Vec::with_capacity(text.len() + 8);
+        normalised_text.extend_from_slice(sign.as_bytes());
+        let mantissa = self.mantissa(rest, &mut normalised_text)?;
         let mut exponent = match mantissa.exponent {
             Some(exponent) => self.exponent(exponent)?,
             None => -i64::from(self.scale),
@@ -432,13 +433,13 @@ impl FormattedReader {
             exponent -= i64::from(digits);
         }
         if exponent != 0 {
-            written.extend_from_slice(format!("e{exponent}").as_bytes());
+            normalised_text.extend_from_slice(format!("e{exponent}").as_bytes());
         }
-        number::real(&written, kind).map(with_loss)
+        number::real(&normalised_text, kind).map(with_loss)
     }
 
     /// Converts the part of a real number before its exponent to C's notation.
-    fn mantissa<'t>(&self, text: &'t [u8], written: &mut Vec<u8>) -> Number<Mantissa<'t>> {
+    fn mantissa<'t>(&self, text: &'t [u8], normalised_text: &mut Vec<u8>) -> Number<Mantissa<'t>> {
         let mut has_point = false;
         let mut has_digits = false;
         let mut exponent = None;
@@ -446,16 +447,16 @@ impl FormattedReader {
             match byte {
                 b'.' | b',' if (byte == b'.' || self.decimal_comma) && !has_point => {
                     if !has_digits {
-                        written.push(b'0');
+                        normalised_text.push(b'0');
                     }
                     has_digits = true;
                     has_point = true;
-                    written.push(b'.');
+                    normalised_text.push(b'.');
                 }
                 b' ' if !self.blank_zero => {}
                 b' ' | b'0'..=b'9' => {
                     has_digits = true;
-                    written.push(if byte == b' ' { b'0' } else { byte });
+                    normalised_text.push(if byte == b' ' { b'0' } else { byte });
                 }
                 b'+' | b'-' => {
                     exponent = Some(&text[index..]);
@@ -469,7 +470,7 @@ impl FormattedReader {
             }
         }
         if !has_digits {
-            written.push(b'0');
+            normalised_text.push(b'0');
         }
         Ok(Mantissa { has_point, exponent })
     }

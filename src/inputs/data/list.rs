@@ -200,13 +200,13 @@ impl ListReader {
     /// Returns the last value again for the next item, as a repeat count such as `3*1.0` requires.
     fn repeated(&mut self, item: DataType) -> Scanned {
         self.repeat -= 1;
-        let Some((of, field)) = &self.saved else { return Scanned::Null };
-        let is_same = match (*of, item) {
-            (DataType::Character(one), DataType::Character(other)) if one != other => {
+        let Some((saved_type, field)) = &self.saved else { return Scanned::Null };
+        let is_same_type = match (*saved_type, item) {
+            (DataType::Character(saved_length), DataType::Character(item_length)) if saved_length != item_length => {
                 let mut field = field.clone();
                 // A string that was truncated for a shorter variable is unknown for a longer one.
                 field.value = match &field.value {
-                    Some(Value::Character(text)) if field.loss.is_none() => fitted(text, other).0,
+                    Some(Value::Character(text)) if field.loss.is_none() => fitted(text, item_length).0,
                     _ => None,
                 };
                 if self.repeat == 0 {
@@ -214,10 +214,11 @@ impl ListReader {
                 }
                 return Scanned::Value(field);
             }
-            (of, item) => of == item,
+            (saved_type, item) => saved_type == item,
         };
-        if !is_same {
-            let fault = Fault { place: field.place, text: quoted(&self.token), kind: FaultKind::RepeatedType(*of) };
+        if !is_same_type {
+            let fault =
+                Fault { place: field.place, text: quoted(&self.token), kind: FaultKind::RepeatedType(*saved_type) };
             return Scanned::Bad(fault);
         }
         if self.repeat == 0 {
@@ -428,9 +429,9 @@ impl ListReader {
 pub(super) fn fitted(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
     match length {
         Some(length) if text.len() > length as usize => {
-            let (kept, cut) = text.split_at(length as usize);
+            let (retained_text, cut) = text.split_at(length as usize);
             let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Cut);
-            (Some(Value::text(kept)), loss)
+            (Some(Value::text(retained_text)), loss)
         }
         _ => (Some(Value::text(text)), None),
     }

@@ -355,7 +355,7 @@ impl ListReader {
         length: Option<u32>,
     ) -> PartResult<Field> {
         cursor.advance();
-        let most = from + length.map_or(usize::MAX >> 1, |length| length as usize) + 1;
+        let max_length = from + length.map_or(usize::MAX >> 1, |length| length as usize) + 1;
         let mut keeps_blank_only = true;
         let mut is_closed = false;
         while let Some(byte) = cursor.next_byte() {
@@ -368,7 +368,7 @@ impl ListReader {
             } else if matches!(byte, b'\n' | b'\r') {
                 continue;
             }
-            if self.token.len() < most {
+            if self.token.len() < max_length {
                 self.token.push(byte);
             } else {
                 keeps_blank_only &= byte == b' ';

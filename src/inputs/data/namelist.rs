@@ -74,18 +74,19 @@ pub fn read_group(
     group: &str,
     variables: &[NamelistVariable],
     decimal_comma: bool,
-    meet: &mut dyn FnMut(NamelistEvent),
+    on_event: &mut dyn FnMut(NamelistEvent),
 ) -> GroupRead {
     if !find_group(cursor, group) {
         return GroupRead { end: GroupEnd::Missing, fails: None };
     }
     let list = ListReader::of_namelist(decimal_comma);
-    let mut reader = GroupReader { cursor, list, variables, meet, preceding: Preceding::Nothing, fails: None };
+    let mut reader =
+        GroupReader { cursor, list, variables, meet: on_event, preceding: Preceding::Nothing, fails: None };
     let is_closed = reader.objects();
-    let fails = reader.fails;
+    let failure = reader.fails;
     // If the file ends on the group's last line without a newline, the runtime reports end of file.
     let is_complete = cursor.skip_line() && is_closed;
-    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Open }, fails }
+    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Open }, fails: failure }
 }
 
 /// Finds the start of a namelist group and moves past the group's name.
@@ -181,7 +182,7 @@ impl GroupReader<'_, '_> {
 
     /// Consumes the terminator `&end` or `$end`.
     fn end(&mut self) {
-        let place = self.cursor.place();
+        let position = self.cursor.place();
         let is_end = (1..)
             .zip(b"end")
             .all(|(offset, letter)| self.cursor.ahead(offset).is_some_and(|byte| byte.to_ascii_lowercase() == *letter));
@@ -189,7 +190,7 @@ impl GroupReader<'_, '_> {
             self.cursor.skip(4);
         } else {
             let text = self.skip_word();
-            self.emit(NamelistEvent::Malformed(place, text));
+            self.emit(NamelistEvent::Malformed(position, text));
         }
     }
 
@@ -208,23 +209,23 @@ impl GroupReader<'_, '_> {
 
     /// Reads a variable name and the values assigned to it. Returns false if the file ends first.
     fn object(&mut self) -> bool {
-        let ahead = name_ahead(self.cursor, 0);
-        let is_name = ahead.as_ref().is_some_and(|ahead| {
-            is_name_start(ahead.text.bytes().next().unwrap_or(b' '))
-                && (is_known(self.variables, &ahead.text) || self.is_assigned(ahead.first))
+        let next_name = name_ahead(self.cursor, 0);
+        let is_name = next_name.as_ref().is_some_and(|name| {
+            is_name_start(name.text.bytes().next().unwrap_or(b' '))
+                && (is_known(self.variables, &name.text) || self.is_assigned(name.first))
         });
-        let first = ahead.as_ref().map_or(0, |ahead| ahead.first);
+        let first = next_name.as_ref().map_or(0, |name| name.first);
         if !is_name {
             self.surplus(first);
             return true;
         }
-        let place = self.cursor.place_of(first);
+        let position = self.cursor.place_of(first);
         let word = self.word_ahead(first);
         let targets = match read_name(self.cursor, self.variables) {
             Ok(targets) => targets,
             Err(NameFault::End) => return false,
             Err(fault) => {
-                self.faulty(fault, place, word);
+                self.faulty(fault, position, word);
                 return true;
             }
         };
@@ -236,7 +237,7 @@ impl GroupReader<'_, '_> {
             return true;
         }
         if self.cursor.peek() != Some(b'=') {
-            self.emit(NamelistEvent::Malformed(place, word));
+            self.emit(NamelistEvent::Malformed(position, word));
             return true;
         }
         self.cursor.advance();
@@ -246,18 +247,20 @@ impl GroupReader<'_, '_> {
     }
 
     /// Reports an invalid variable name and moves past the `=` that follows it.
-    fn faulty(&mut self, fault: NameFault, place: DataPosition, word: String) {
+    fn faulty(&mut self, fault: NameFault, position: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
                 let root = path.split('%').next().unwrap_or_default();
                 let is_known = is_known(self.variables, root);
-                NamelistEvent::UnknownName(place, if is_known { path } else { word.clone() })
+                NamelistEvent::UnknownName(position, if is_known { path } else { word.clone() })
             }
-            NameFault::Subscript(variable, place, text) => NamelistEvent::Subscript(variable, place, text),
-            NameFault::Malformed(place) => NamelistEvent::Malformed(place, "(".to_owned()),
+            NameFault::Subscript(variable, fault_position, text) => {
+                NamelistEvent::Subscript(variable, fault_position, text)
+            }
+            NameFault::Malformed(fault_position) => NamelistEvent::Malformed(fault_position, "(".to_owned()),
             NameFault::End => return,
         });
-        if self.cursor.place() <= place {
+        if self.cursor.place() <= position {
             self.skip_separators();
             self.cursor.skip(word.len());
         }
@@ -281,11 +284,11 @@ impl GroupReader<'_, '_> {
         self.note_fault();
         self.cursor.skip(first);
         self.skip_separators();
-        let place = self.cursor.place();
+        let position = self.cursor.place();
         let text = self.word_ahead(0);
         match std::mem::replace(&mut self.preceding, Preceding::Fault) {
-            Preceding::Values(variable) => self.emit(NamelistEvent::TooMany(variable, place, text)),
-            Preceding::Nothing => self.emit(NamelistEvent::Malformed(place, text)),
+            Preceding::Values(variable) => self.emit(NamelistEvent::TooMany(variable, position, text)),
+            Preceding::Nothing => self.emit(NamelistEvent::Malformed(position, text)),
             Preceding::Fault => {}
         }
         match self.cursor.peek() {
@@ -320,10 +323,10 @@ impl GroupReader<'_, '_> {
 
     /// Reads values for the array elements that a name denotes. `has_more` is true if further elements may follow.
     fn fill(&mut self, targets: &NameMeaning, has_more: bool) {
-        for (at, run) in targets.runs.iter().enumerate() {
-            let is_last = at + 1 == targets.runs.len() && !has_more;
+        for (index, run) in targets.runs.iter().enumerate() {
+            let is_last = index + 1 == targets.runs.len() && !has_more;
             self.list.drop_pending();
-            if at > 0 && self.list.met_line_end && !self.list.is_complete() {
+            if index > 0 && self.list.met_line_end && !self.list.is_complete() {
                 self.list.finish_separator(self.cursor);
             }
             self.list.skip_blanks(self.cursor);
@@ -338,19 +341,19 @@ impl GroupReader<'_, '_> {
                 let element =
                     NamelistElement { variable: run.variable, number: number.flatten(), substring: targets.substring };
                 let is_repeated = self.list.pending() > 0;
-                let of = self.variables[run.variable].data_type;
-                let is_text = matches!(of, DataType::Character(_));
+                let declared_type = self.variables[run.variable].data_type;
+                let is_text = matches!(declared_type, DataType::Character(_));
                 // The runtime leaves a value that is not a string for the next component.
                 if is_text && !is_repeated && (self.cursor.peek() == Some(b'!') || !is_last && !self.is_text_next()) {
                     break;
                 }
-                let of = match (of, targets.substring) {
+                let data_type = match (declared_type, targets.substring) {
                     (DataType::Character(_), Some((first, last))) => {
                         DataType::Character(u32::try_from(last + 1 - first).ok())
                     }
-                    _ => of,
+                    _ => declared_type,
                 };
-                let scanned = self.value(run.variable, of, is_repeated);
+                let scanned = self.value(run.variable, data_type, is_repeated);
                 (self.meet)(NamelistEvent::Value(element, scanned));
                 // Without bounds, further repetitions cannot be wrong, and there may be millions of them.
                 if is_repeated && run.elements.is_none() {
@@ -358,15 +361,15 @@ impl GroupReader<'_, '_> {
                 }
             }
             if self.list.pending() > 0 {
-                let place = self.cursor.place();
+                let position = self.cursor.place();
                 self.list.drop_pending();
-                self.emit(NamelistEvent::TooMany(run.variable, place, String::new()));
+                self.emit(NamelistEvent::TooMany(run.variable, position, String::new()));
             }
         }
     }
 
     /// Returns whether a value comes next, rather than a name or the end of the group.
-    fn is_value_next(&mut self, of: DataType) -> bool {
+    fn is_value_next(&mut self, data_type: DataType) -> bool {
         if self.list.pending() > 0 {
             return true;
         }
@@ -377,7 +380,7 @@ impl GroupReader<'_, '_> {
             return false;
         }
         let is_end = self.list.is_complete() || matches!(self.cursor.peek(), None | Some(b'&' | b'$'));
-        !is_end && !self.is_name_ahead(of)
+        !is_end && !self.is_name_ahead(data_type)
     }
 
     fn value(&mut self, variable: usize, data_type: DataType, is_repeated: bool) -> Scanned {
@@ -422,7 +425,7 @@ impl GroupReader<'_, '_> {
         }
         match name_ahead(self.cursor, offset) {
             None => Some(Fails::End),
-            Some(ahead) if is_known(self.variables, &ahead.text) => None,
+            Some(next_name) if is_known(self.variables, &next_name.text) => None,
             Some(_) => Some(Fails::Error),
         }
     }
@@ -501,17 +504,17 @@ impl GroupReader<'_, '_> {
     /// Returns the fault for an unquoted value of a character variable.
     fn unquoted(&mut self) -> Fault {
         self.note_fault();
-        let place = self.cursor.place();
+        let position = self.cursor.place();
         let text = self.skip_word();
         self.list.separator(self.cursor);
-        Fault { place, text, kind: FaultKind::Malformed }
+        Fault { place: position, text, kind: FaultKind::Malformed }
     }
 
     /// Returns the word that begins `first` bytes ahead.
     fn word_ahead(&mut self, first: usize) -> String {
         let mut text = Vec::new();
-        let is_of_word = |byte: &u8| !is_separator(Some(*byte)) && !matches!(byte, b'=' | b'!');
-        while let Some(byte) = self.cursor.ahead(first + text.len()).filter(is_of_word) {
+        let is_word_byte = |byte: &u8| !is_separator(Some(*byte)) && !matches!(byte, b'=' | b'!');
+        while let Some(byte) = self.cursor.ahead(first + text.len()).filter(is_word_byte) {
             text.push(byte);
             if text.len() >= MAX_NAME_LENGTH {
                 break;
@@ -521,30 +524,31 @@ impl GroupReader<'_, '_> {
     }
 
     /// Returns whether a name and `=` come next, rather than a value.
-    fn is_name_ahead(&mut self, of: DataType) -> bool {
+    fn is_name_ahead(&mut self, data_type: DataType) -> bool {
         let Some(first) = self.cursor.peek().filter(|&byte| is_name_start(byte)) else { return false };
-        let may_be_value = match of {
+        let may_be_value = match data_type {
             DataType::Logical(_) => matches!(first, b't' | b'T' | b'f' | b'F'),
-            DataType::Real(_) => !self.is_word_of_a_name(of),
+            DataType::Real(_) => !self.is_word_of_a_name(data_type),
             DataType::Integer(_) | DataType::Complex(_) | DataType::Character(_) => false,
         };
-        if may_be_value && matches!(of, DataType::Logical(_)) {
+        if may_be_value && matches!(data_type, DataType::Logical(_)) {
             // The runtime looks for `=` only after one word.
-            let end = (0..MAX_NAME_LENGTH)
-                .find(|&at| matches!(self.cursor.ahead(at), Some(b'=')) || is_separator(self.cursor.ahead(at)));
+            let end = (0..MAX_NAME_LENGTH).find(|&offset| {
+                matches!(self.cursor.ahead(offset), Some(b'=')) || is_separator(self.cursor.ahead(offset))
+            });
             let next = end.map(|end| self.lines_ahead(end));
             return next.is_some_and(|next| self.cursor.ahead(next) == Some(b'='));
         }
-        let is_known = |ahead: NameAhead| is_known(self.variables, &ahead.text);
+        let is_known = |next_name: NameAhead| is_known(self.variables, &next_name.text);
         self.is_assigned(0) || (!may_be_value && name_ahead(self.cursor, 0).is_some_and(is_known))
     }
 
     /// Returns whether a real is expected but the input continues with letters other than `inf`, `infinity` or `nan`.
     /// Such letters must be a variable name.
-    fn is_word_of_a_name(&mut self, of: DataType) -> bool {
+    fn is_word_of_a_name(&mut self, data_type: DataType) -> bool {
         let letters = self.letters_ahead();
         let is_number = matches!(letters.as_str(), "" | "inf" | "infinity" | "nan");
-        matches!(of, DataType::Real(_)) && !is_number
+        matches!(data_type, DataType::Real(_)) && !is_number
     }
 
     /// Returns the next letters, in lower case.
@@ -577,7 +581,7 @@ impl GroupReader<'_, '_> {
 
 /// Returns whether a variable or structure of the group has this name.
 fn is_known(variables: &[NamelistVariable], name: &str) -> bool {
-    variables.iter().any(|it| it.name.split('%').next() == Some(name))
+    variables.iter().any(|variable| variable.name.split('%').next() == Some(name))
 }
 
 fn is_name_start(byte: u8) -> bool {

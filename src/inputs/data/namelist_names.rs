@@ -92,20 +92,20 @@ pub(super) struct NameAhead {
 /// Peeks at the name that begins `from` bytes ahead. Like the runtime, this skips separators inside the name. Returns
 /// `None` if the file ends inside the name.
 pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhead> {
-    let mut ahead = NameAhead { text: String::new(), first: from, end: from };
+    let mut name = NameAhead { text: String::new(), first: from, end: from };
     loop {
-        let byte = cursor.ahead(ahead.end)?;
+        let byte = cursor.ahead(name.end)?;
         let is_end = matches!(byte, b'=' | b' ' | b'\t' | b'(' | b'%');
-        if (is_end && ahead.end > from) || ahead.end > from + MAX_NAME_LENGTH {
-            return Some(ahead);
+        if (is_end && name.end > from) || name.end > from + MAX_NAME_LENGTH {
+            return Some(name);
         }
         if !is_separator(Some(byte)) {
-            if ahead.text.is_empty() {
-                ahead.first = ahead.end;
+            if name.text.is_empty() {
+                name.first = name.end;
             }
-            ahead.text.push(char::from(byte.to_ascii_lowercase()));
+            name.text.push(char::from(byte.to_ascii_lowercase()));
         }
-        ahead.end += 1;
+        name.end += 1;
     }
 }
 
@@ -120,17 +120,17 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
     let mut targets = NameMeaning::default();
     let mut is_array = false;
     loop {
-        let ahead = name_ahead(cursor, 0).ok_or(NameFault::End)?;
-        let whole = format!("{path}{}", ahead.text);
-        let Some(node) = NamelistNode::from_variables(variables, &whole, ranges.len()) else {
-            return Err(NameFault::Unknown(whole));
+        let next_name = name_ahead(cursor, 0).ok_or(NameFault::End)?;
+        let full_name = format!("{path}{}", next_name.text);
+        let Some(node) = NamelistNode::from_variables(variables, &full_name, ranges.len()) else {
+            return Err(NameFault::Unknown(full_name));
         };
-        cursor.skip(ahead.end);
-        let mut given = None;
+        cursor.skip(next_name.end);
+        let mut subscripts = None;
         if cursor.peek() == Some(b'(') && node.rank > 0 {
-            given = Some(node.triplets(cursor, &variables[node.variable])?);
+            subscripts = Some(node.triplets(cursor, &variables[node.variable])?);
         }
-        let has_several = match &given {
+        let has_several = match &subscripts {
             None => node.rank > 0,
             Some(triplets) => triplets.iter().zip(node.bounds(&variables[node.variable])).any(|(triplet, bounds)| {
                 let indices = triplet.known_indices(*bounds, false);
@@ -138,24 +138,24 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
             }),
         };
         if has_several && std::mem::replace(&mut is_array, true) {
-            return Err(NameFault::Subscript(node.variable, cursor.place(), whole));
+            return Err(NameFault::Subscript(node.variable, cursor.place(), full_name));
         }
-        ranges.push(given);
+        ranges.push(subscripts);
         if cursor.peek() == Some(b'%') && !node.is_leaf {
             cursor.advance();
-            path = format!("{whole}%");
+            path = format!("{full_name}%");
             continue;
         }
-        let place = cursor.place();
+        let position = cursor.place();
         match cursor.peek() {
-            Some(b'%') => return Err(NameFault::Unknown(whole)),
+            Some(b'%') => return Err(NameFault::Unknown(full_name)),
             Some(b'(') => match node.length(variables) {
                 Some(length) => targets.substring = Some(substring(cursor, node.variable, length)?),
-                None => return Err(NameFault::Subscript(node.variable, place, "(".to_owned())),
+                None => return Err(NameFault::Subscript(node.variable, position, "(".to_owned())),
             },
             _ => {}
         }
-        expand(variables, &whole, &ranges, &mut targets);
+        expand(variables, &full_name, &ranges, &mut targets);
         return Ok(targets);
     }
 }
@@ -172,16 +172,16 @@ struct NamelistNode {
 
 impl NamelistNode {
     fn from_variables(variables: &[NamelistVariable], path: &str, depth: usize) -> Option<NamelistNode> {
-        let variable = variables.iter().position(|it| is_part(&it.name, path))?;
-        let of = &variables[variable];
-        let dimension = of.dimensions.iter().take(depth).sum();
-        let rank = of.dimensions.get(depth).copied().unwrap_or(0);
-        Some(NamelistNode { variable, is_leaf: of.name == path, rank, dimension })
+        let variable = variables.iter().position(|candidate| is_part(&candidate.name, path))?;
+        let declaration = &variables[variable];
+        let dimension = declaration.dimensions.iter().take(depth).sum();
+        let rank = declaration.dimensions.get(depth).copied().unwrap_or(0);
+        Some(NamelistNode { variable, is_leaf: declaration.name == path, rank, dimension })
     }
 
     /// Returns the bounds of the node's dimensions.
-    fn bounds<'v>(&self, of: &'v NamelistVariable) -> &'v [Option<(i64, i64)>] {
-        &of.bounds[self.dimension..self.dimension + self.rank]
+    fn bounds<'v>(&self, variable: &'v NamelistVariable) -> &'v [Option<(i64, i64)>] {
+        &variable.bounds[self.dimension..self.dimension + self.rank]
     }
 
     /// Returns the length of a character variable (`u32::MAX` if unknown), or `None` for any other node.
@@ -193,25 +193,25 @@ impl NamelistNode {
     }
 
     /// Reads the subscripts of all the node's dimensions.
-    fn triplets(&self, cursor: &mut Cursor<'_>, of: &NamelistVariable) -> Result<Vec<Triplet>, NameFault> {
+    fn triplets(&self, cursor: &mut Cursor<'_>, variable: &NamelistVariable) -> Result<Vec<Triplet>, NameFault> {
         let bracket = cursor.place();
         cursor.advance();
-        let mut found = Vec::with_capacity(self.rank);
-        for at in 0..self.rank {
+        let mut triplets = Vec::with_capacity(self.rank);
+        for dimension in 0..self.rank {
             let (triplet, closing) = triplet(cursor, bracket)?;
-            let is_last = at + 1 == self.rank;
+            let is_last = dimension + 1 == self.rank;
             if (closing == b')') != is_last {
                 return Err(NameFault::Subscript(self.variable, bracket, "(".to_owned()));
             }
-            if let Some(bounds) = of.bounds[self.dimension + at] {
-                triplet
-                    .check(bounds)
-                    .map_err(|(text, place)| NameFault::Subscript(self.variable, place.unwrap_or(bracket), text))?;
+            if let Some(bounds) = variable.bounds[self.dimension + dimension] {
+                triplet.check(bounds).map_err(|(text, position)| {
+                    NameFault::Subscript(self.variable, position.unwrap_or(bracket), text)
+                })?;
             }
-            found.push(triplet);
+            triplets.push(triplet);
         }
         skip_blanks(cursor);
-        Ok(found)
+        Ok(triplets)
     }
 }
 
@@ -229,7 +229,7 @@ fn skip_blanks(cursor: &mut Cursor<'_>) {
 /// Reads a subscript and the comma or parenthesis that ends it.
 fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u8), NameFault> {
     let malformed = || NameFault::Malformed(bracket);
-    let mut made = Triplet::default();
+    let mut triplet = Triplet::default();
     for part in 0..3 {
         let (number, closing) = subscript_number(cursor, bracket)?;
         let is_closed = matches!(closing, b',' | b')');
@@ -238,15 +238,15 @@ fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u
             return Err(malformed());
         }
         match part {
-            0 => made.start = number,
-            1 => made.end = number,
-            _ => made.step = number.map(|(value, _)| value),
+            0 => triplet.start = number,
+            1 => triplet.end = number,
+            _ => triplet.step = number.map(|(value, _)| value),
         }
-        made.is_section |= closing == b':';
+        triplet.is_section |= closing == b':';
         if is_closed {
             // The runtime treats a blank after an index as a colon.
-            made.is_open = part > 0 && made.end.is_none();
-            return Ok((made, closing));
+            triplet.is_open = part > 0 && triplet.end.is_none();
+            return Ok((triplet, closing));
         }
     }
     Err(malformed())
@@ -258,7 +258,7 @@ fn subscript_number(
     bracket: DataPosition,
 ) -> Result<(Option<(i64, DataPosition)>, u8), NameFault> {
     skip_blanks(cursor);
-    let place = cursor.place();
+    let position = cursor.place();
     let mut text = String::new();
     if let Some(sign @ (b'+' | b'-')) = cursor.peek() {
         cursor.advance();
@@ -266,7 +266,7 @@ fn subscript_number(
     }
     loop {
         let byte = cursor.next_byte().ok_or(NameFault::End)?;
-        let number = || text.parse().ok().map(|value| (value, place));
+        let number = || text.parse().ok().map(|value| (value, position));
         match byte {
             b'0'..=b'9' if text.len() <= MAX_DIGITS => text.push(char::from(byte)),
             b' ' | b'\t' | b'\r' | b'\n' => {
@@ -287,20 +287,24 @@ impl Triplet {
     ///
     /// When an index is out of bounds. The error holds the text and position of that index.
     fn check(&self, (lowest, highest): (i64, i64)) -> Result<(), (String, Option<DataPosition>)> {
-        for (value, place) in [self.start, self.end].into_iter().flatten() {
+        for (value, position) in [self.start, self.end].into_iter().flatten() {
             if !(lowest..=highest).contains(&value) {
-                return Err((value.to_string(), Some(place)));
+                return Err((value.to_string(), Some(position)));
             }
         }
         let Indices { start, end, step } = self.indices((lowest, highest), false);
         let is_wrong = step == 0 || (i128::from(end) - i128::from(start)) * i128::from(step) < 0;
-        if is_wrong { Err((format!("{start}:{end}:{step}"), self.start.map(|it| it.1))) } else { Ok(()) }
+        if is_wrong {
+            Err((format!("{start}:{end}:{step}"), self.start.map(|first_index| first_index.1)))
+        } else {
+            Ok(())
+        }
     }
 
     /// Returns the indices that the triplet denotes. With `is_expanded`, a single index extends to the following
     /// elements, so that `a(2) = 1, 2` sets `a(2)` and `a(3)`.
     fn indices(&self, (lowest, highest): (i64, i64), is_expanded: bool) -> Indices {
-        let start = self.start.map_or(lowest, |it| it.0);
+        let start = self.start.map_or(lowest, |first_index| first_index.0);
         let end = match self.end {
             Some((end, _)) => end,
             None if self.is_section || self.is_open || is_expanded => highest,
@@ -320,26 +324,26 @@ impl Triplet {
 /// Reads a substring range.
 fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(usize, usize), NameFault> {
     let bracket = cursor.place();
-    let wrong = |text: String| NameFault::Subscript(variable, bracket, text);
+    let subscript_fault = |text: String| NameFault::Subscript(variable, bracket, text);
     cursor.advance();
     let (triplet, closing) = triplet(cursor, bracket)?;
     if !triplet.is_section || closing != b')' {
-        return Err(wrong("(".to_owned()));
+        return Err(subscript_fault("(".to_owned()));
     }
-    triplet.check((1, i64::from(length))).map_err(|(text, _)| wrong(text))?;
+    triplet.check((1, i64::from(length))).map_err(|(text, _)| subscript_fault(text))?;
     let Indices { start, end, step } = triplet.indices((1, i64::from(length)), false);
     skip_blanks(cursor);
     match (usize::try_from(start), usize::try_from(end), step) {
         (Ok(start), Ok(end), 1) => Ok((start, end)),
-        _ => Err(wrong(format!("{start}:{end}:{step}"))),
+        _ => Err(subscript_fault(format!("{start}:{end}:{step}"))),
     }
 }
 
 /// Adds to `targets` the elements that a name with subscripts denotes. The elements of an array of structures are
 /// listed one after the other, each with its components in order. The first subscript varies fastest.
-fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
-    let mut room = MAX_ELEMENTS;
-    let mut expansion = NameExpansion { variables, path, given, targets, room: &mut room };
+fn expand(variables: &[NamelistVariable], path: &str, subscripts: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
+    let mut budget = MAX_ELEMENTS;
+    let mut expansion = NameExpansion { variables, path, given: subscripts, targets, room: &mut budget };
     let root = path.split('%').next().unwrap_or(path);
     expansion.node(root, 0, &mut Vec::new());
 }
@@ -356,14 +360,14 @@ impl NameExpansion<'_> {
     /// Adds the elements of one variable or structure. `indices` are the subscripts of the enclosing structures.
     fn node(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
         let Some(node) = NamelistNode::from_variables(self.variables, name, depth) else { return };
-        let of = &self.variables[node.variable];
-        let bounds = node.bounds(of);
+        let variable = &self.variables[node.variable];
+        let bounds = node.bounds(variable);
         let triplets = self.given.get(depth).and_then(Option::as_deref);
         let is_expanded =
             node.is_leaf && triplets.is_some_and(|triplets| triplets.iter().all(|triplet| !triplet.is_section));
-        let range = |at: usize| match triplets {
-            Some(triplets) => triplets[at].known_indices(bounds[at], is_expanded),
-            None => bounds[at].map(|(start, end)| Indices { start, end, step: 1 }),
+        let range = |dimension: usize| match triplets {
+            Some(triplets) => triplets[dimension].known_indices(bounds[dimension], is_expanded),
+            None => bounds[dimension].map(|(start, end)| Indices { start, end, step: 1 }),
         };
         let tuples = match (0..node.rank).map(range).collect::<Option<Vec<Indices>>>() {
             Some(ranges) => tuples(&ranges, self.room),
@@ -376,61 +380,62 @@ impl NameExpansion<'_> {
             }
         };
         if node.is_leaf {
-            let number = |tuple: &Vec<i64>| element(&of.bounds, &[indices.as_slice(), tuple].concat());
+            let number = |tuple: &Vec<i64>| element(&variable.bounds, &[indices.as_slice(), tuple].concat());
             let elements = Some(tuples.iter().map(number).collect());
             self.targets.runs.push(ElementRun { variable: node.variable, elements });
             return;
         }
         let components = self.components(name);
         for tuple in tuples {
-            let outside = indices.len();
+            let outer_count = indices.len();
             indices.extend(tuple);
             for component in &components {
                 self.node(component, depth + 1, indices);
             }
-            indices.truncate(outside);
+            indices.truncate(outer_count);
         }
     }
 
     /// Returns the paths of a structure's components: only the component that the input names, or else all of them.
     fn components(&self, name: &str) -> Vec<String> {
-        let mut found: Vec<String> = Vec::new();
+        let mut component_paths: Vec<String> = Vec::new();
         for variable in self.variables {
             let Some(rest) = variable.name.strip_prefix(name).and_then(|rest| rest.strip_prefix('%')) else { continue };
             let component = format!("{name}%{}", rest.split('%').next().unwrap_or(rest));
-            let is_meant = is_part(self.path, &component) || is_part(&component, self.path);
-            if is_meant && found.last() != Some(&component) {
-                found.push(component);
+            let is_selected = is_part(self.path, &component) || is_part(&component, self.path);
+            if is_selected && component_paths.last() != Some(&component) {
+                component_paths.push(component);
             }
         }
-        found
+        component_paths
     }
 }
 
-/// Returns all combinations of the indices in `ranges`, with the first index varying fastest. `room` limits their
+/// Returns all combinations of the indices in `ranges`, with the first index varying fastest. `budget` limits their
 /// number.
-fn tuples(ranges: &[Indices], room: &mut usize) -> Vec<Vec<i64>> {
-    let mut found = Vec::new();
+fn tuples(ranges: &[Indices], budget: &mut usize) -> Vec<Vec<i64>> {
+    let mut combinations = Vec::new();
     let mut tuple: Vec<i64> = ranges.iter().map(|range| range.start).collect();
-    let is_in = |range: &Indices, index: i64| if range.step > 0 { index <= range.end } else { index >= range.end };
-    if ranges.iter().any(|range| !is_in(range, range.start)) {
-        return found;
+    let is_in_range =
+        |range: &Indices, index: i64| if range.step > 0 { index <= range.end } else { index >= range.end };
+    if ranges.iter().any(|range| !is_in_range(range, range.start)) {
+        return combinations;
     }
-    while *room > 0 {
-        *room -= 1;
-        found.push(tuple.clone());
-        let mut at = 0;
+    while *budget > 0 {
+        *budget -= 1;
+        combinations.push(tuple.clone());
+        let mut dimension = 0;
         loop {
-            let Some(range) = ranges.get(at) else { return found };
-            tuple[at] += range.step;
-            if is_in(range, tuple[at]) {
+            let Some(range) = ranges.get(dimension) else { return combinations };
+            tuple[dimension] += range.step;
+            if is_in_range(range, tuple[dimension]) {
                 break;
             }
-            tuple[at] = range.start;
-            at += 1;
+            tuple[dimension] = range.start;
+            dimension += 1;
         }
     }
-    found
+    combinations
 }
 
 /// Returns an element's index in array element order, or `None` if the bounds are unknown.

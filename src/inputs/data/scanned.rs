@@ -66,6 +66,7 @@ const QUOTED: usize = 60;
 /// Returns the text of a value for a message, truncated if it is long.
 pub fn quoted(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(&bytes[..bytes.len().min(QUOTED)]);
-    let text: String = text.chars().map(|it| if it.is_control() { '\u{fffd}' } else { it }).collect();
+    let text: String =
+        text.chars().map(|character| if character.is_control() { '\u{fffd}' } else { character }).collect();
     if bytes.len() > QUOTED { format!("{text}…") } else { text }
 }

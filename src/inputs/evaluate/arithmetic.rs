@@ -95,8 +95,9 @@ pub(crate) fn operation(operator: DataOperator, left: &Value, right: &Value) -> 
     if matches!(left, Value::Complex(..)) || matches!(right, Value::Complex(..)) {
         return complex_operation(operator, left, right);
     }
-    if let (Some(one), Some(other)) = (as_real(left, real_kind(left, right)), as_real(right, real_kind(left, right)))
-        && let Some(value) = real_operation(operator, one, other, real_kind(left, right))
+    if let (Some(left_real), Some(right_real)) =
+        (as_real(left, real_kind(left, right)), as_real(right, real_kind(left, right)))
+        && let Some(value) = real_operation(operator, left_real, right_real, real_kind(left, right))
     {
         return Some(value);
     }

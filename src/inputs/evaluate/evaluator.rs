@@ -57,18 +57,18 @@ impl<'c> DataEvaluator<'c> {
         match condition {
             DataExpression::And(parts) => self.connected(parts, false),
             DataExpression::Or(parts) => self.connected(parts, true),
-            DataExpression::Not(of) => self.truth(of).map(|value| !value),
+            DataExpression::Not(operand) => self.truth(operand).map(|value| !value),
             DataExpression::All { variable, lower, upper, step, condition } => {
-                let mut all = Some(true);
+                let mut result = Some(true);
                 for value in self.range(lower, upper, *step)? {
                     let bound = BoundVariable { variable: *variable, value, outer: self.bound };
                     match self.with_bound(&bound).truth(condition) {
                         Some(false) => return Some(false),
-                        None => all = None,
+                        None => result = None,
                         Some(true) => {}
                     }
                 }
-                all
+                result
             }
             _ => match self.scalar(condition)? {
                 Value::Logical(value) => Some(value),
@@ -92,12 +92,12 @@ impl<'c> DataEvaluator<'c> {
         Some((0..count).map(move |round| lower + round * step))
     }
 
-    /// Evaluates the conjunction of `parts` if `decides` is false, and their disjunction if `decides` is true.
-    fn connected(&self, parts: &[DataExpression], decides: bool) -> Option<bool> {
-        let mut result = Some(!decides);
+    /// Evaluates the conjunction of `parts` if `deciding_value` is false, and their disjunction if `deciding_value` is true.
+    fn connected(&self, parts: &[DataExpression], deciding_value: bool) -> Option<bool> {
+        let mut result = Some(!deciding_value);
         for part in parts {
             match self.truth(part) {
-                Some(value) if value == decides => return Some(decides),
+                Some(value) if value == deciding_value => return Some(deciding_value),
                 None => result = None,
                 Some(_) => {}
             }
@@ -133,7 +133,8 @@ impl<'c> DataEvaluator<'c> {
 
     /// Returns the index in array element order of the element with the given subscripts, if the subscripts are known.
     pub(crate) fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
-        let subscripts: Option<SmallVec<[i128; 4]>> = subscripts.iter().map(|it| self.integer(it)).collect();
+        let subscripts: Option<SmallVec<[i128; 4]>> =
+            subscripts.iter().map(|subscript| self.integer(subscript)).collect();
         element_number(self.cells.bounds(variable), &subscripts?)
     }
 
@@ -153,37 +154,41 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    fn section(&self, of: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
-        if of.len() != subscripts.len() {
+    fn section(&self, array_bounds: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
+        if array_bounds.len() != subscripts.len() {
             return None;
         }
         let mut ranges = Vec::new();
-        for (subscript, bounds) in subscripts.iter().zip(of) {
+        for (subscript, bounds) in subscripts.iter().zip(array_bounds) {
             ranges.push(match subscript {
                 DataSubscript::Index(index) => self.integer(index).map(|index| [index, index, 1])?,
                 DataSubscript::Range(lower, upper, step) => {
-                    let bound = |given: &Option<DataExpression>, declared: Option<i64>| match given {
-                        Some(given) => self.integer(given),
+                    let bound = |explicit_bound: &Option<DataExpression>, declared: Option<i64>| match explicit_bound {
+                        Some(expression) => self.integer(expression),
                         None => declared.map(i128::from),
                     };
                     [bound(lower, bounds[0])?, bound(upper, bounds[1])?, bound(step, Some(1))?]
                 }
             });
         }
-        section_numbers(of, &ranges, MAX_ELEMENTS)
+        section_numbers(array_bounds, &ranges, MAX_ELEMENTS)
     }
 
     /// Evaluates an expression of any rank.
     pub(crate) fn data(&self, expression: &DataExpression) -> Data {
         match expression {
             DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
-            DataExpression::Variable(variable) if self.variable(*variable).is_some_and(|it| it.bounds.is_empty()) => {
+            DataExpression::Variable(variable)
+                if self.variable(*variable).is_some_and(|declaration| declaration.bounds.is_empty()) =>
+            {
                 let bound = self.bound_value(*variable).map(|value| Value::Integer(value.into()));
                 Data::Scalar(bound.or_else(|| self.element(*variable, 0)))
             }
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
                 match self.element_numbers(expression) {
-                    Some(numbers) => Data::Array(numbers.into_iter().map(|it| self.element(*variable, it)).collect()),
+                    Some(numbers) => {
+                        Data::Array(numbers.into_iter().map(|number| self.element(*variable, number)).collect())
+                    }
                     None => Data::Scalar(None),
                 }
             }
@@ -191,15 +196,15 @@ impl<'c> DataEvaluator<'c> {
                 let number = self.element_of(*variable, subscripts);
                 Data::Scalar(number.and_then(|number| self.element(*variable, number)))
             }
-            DataExpression::Substring(of, from, to) => Data::Scalar(self.substring(of, from, to.as_deref())),
+            DataExpression::Substring(parent, from, to) => Data::Scalar(self.substring(parent, from, to.as_deref())),
             DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
                 Data::Scalar(self.truth(expression).map(Value::Logical))
             }
-            DataExpression::Not(of) => each(self.data(of), &|value| match value {
+            DataExpression::Not(operand) => each(self.data(operand), &|value| match value {
                 Value::Logical(value) => Some(Value::Logical(!value)),
                 _ => None,
             }),
-            DataExpression::Negate(of) => each(self.data(of), &negative),
+            DataExpression::Negate(operand) => each(self.data(operand), &negative),
             DataExpression::Binary(operator, left, right) => {
                 let kind = match type_of(expression, self.variables) {
                     Some(DataType::Integer(kind @ (1 | 2))) => kind,
@@ -225,12 +230,12 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    fn substring(&self, of: &DataExpression, from: &DataExpression, to: Option<&DataExpression>) -> Option<Value> {
+    fn substring(&self, parent: &DataExpression, from: &DataExpression, to: Option<&DataExpression>) -> Option<Value> {
         let to = match to {
             Some(to) => Some(self.integer(to)?),
             None => None,
         };
-        substring(&self.scalar(of)?, self.integer(from)?, to)
+        substring(&self.scalar(parent)?, self.integer(from)?, to)
     }
 
     /// Returns the origin of the value to blame for a false condition: the most recently read value that makes it
@@ -259,7 +264,7 @@ impl<'c> DataEvaluator<'c> {
     /// value in that element.
     fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
         let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
-        let broken = elements.iter().position(|it| *it == Some(Value::Logical(false)))?;
+        let broken = elements.iter().position(|element| *element == Some(Value::Logical(false)))?;
         let single = mask.replaced(&|part| match part {
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
                 let numbers = self.element_numbers(part).filter(|numbers| numbers.len() == elements.len())?;
@@ -290,20 +295,20 @@ impl<'c> DataEvaluator<'c> {
 
     /// Returns the origin of the most recently read value that an expression mentions.
     fn last_origin(&self, expression: &DataExpression) -> Option<ReadOrigin> {
-        let own = match expression {
+        let own_origin = match expression {
             DataExpression::Variable(variable)
             | DataExpression::Element(variable, _)
             | DataExpression::Section(variable, _) => {
                 let numbers = match self.variable(*variable) {
                     _ if self.bound_value(*variable).is_some() => Vec::new(),
-                    Some(it) if it.bounds.is_empty() => vec![0],
+                    Some(declaration) if declaration.bounds.is_empty() => vec![0],
                     _ => self.element_numbers(expression).unwrap_or_default(),
                 };
                 numbers.iter().filter_map(|&number| self.cells.element(*variable, number)?.origin).max()
             }
             _ => None,
         };
-        let mut last = own;
+        let mut last = own_origin;
         expression.each_part(&mut |part| last = last.max(self.last_origin(part)));
         last
     }

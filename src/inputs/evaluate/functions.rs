@@ -14,24 +14,26 @@ pub(crate) fn call(name: &str, arguments: Vec<Data>) -> Data {
         }
         ("all" | "any", [mask]) => Data::Scalar(quantified(mask, name == "any")),
         ("count", [mask]) => Data::Scalar(count(mask)),
-        ("sum" | "product" | "maxval" | "minval", [of]) => Data::Scalar(reduced(name, of)),
+        ("sum" | "product" | "maxval" | "minval", [array]) => Data::Scalar(reduced(name, array)),
         ("size", [Data::Array(elements)]) => Data::Scalar(Some(Value::Integer(elements.len() as i128))),
         ("min" | "max", [_, _, ..]) => {
             let mut arguments = arguments.into_iter();
             let first = arguments.next().unwrap_or(Data::Scalar(None));
-            arguments.fold(first, |one, other| both(one, other, &|one, other| extreme(one, other, name == "max")))
+            arguments.fold(first, |result, argument| {
+                both(result, argument, &|left, right| extreme(left, right, name == "max"))
+            })
         }
-        ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [one, other]) => {
-            both(one.clone(), other.clone(), &|one, other| binary(name, one, other))
+        ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [left, right]) => {
+            both(left.clone(), right.clone(), &|left, right| binary(name, left, right))
         }
-        (_, [of]) => each(of.clone(), &|value| unary(name, value)),
-        ("real", [of, Data::Scalar(Some(Value::Integer(kind)))]) => {
+        (_, [argument]) => each(argument.clone(), &|value| unary(name, value)),
+        ("real", [argument, Data::Scalar(Some(Value::Integer(kind)))]) => {
             let kind = *kind;
-            each(of.clone(), &|value| real(value, u8::try_from(kind).ok()?))
+            each(argument.clone(), &|value| real(value, u8::try_from(kind).ok()?))
         }
-        ("int", [of, Data::Scalar(Some(Value::Integer(kind)))]) => {
+        ("int", [argument, Data::Scalar(Some(Value::Integer(kind)))]) => {
             let kind = u8::try_from(*kind).unwrap_or(0);
-            each(of.clone(), &|value| integer_of_kind(value, kind))
+            each(argument.clone(), &|value| integer_of_kind(value, kind))
         }
         _ => Data::Scalar(None),
     }
@@ -69,11 +71,11 @@ pub(crate) fn substring(text: &Value, from: i128, to: Option<i128>) -> Option<Va
     Some(Value::text(text.get(from..to.min(text.len())).unwrap_or_default()))
 }
 
-fn quantified(mask: &Data, decides: bool) -> Option<Value> {
+fn quantified(mask: &Data, deciding_value: bool) -> Option<Value> {
     let Data::Array(elements) = mask else { return None };
-    let decided = elements.contains(&Some(Value::Logical(decides)));
+    let decided = elements.contains(&Some(Value::Logical(deciding_value)));
     let is_known = decided || elements.iter().all(Option::is_some);
-    is_known.then_some(Value::Logical(decided == decides))
+    is_known.then_some(Value::Logical(decided == deciding_value))
 }
 
 fn count(mask: &Data) -> Option<Value> {
@@ -92,18 +94,18 @@ fn is_sum_exact(elements: &[Option<Value>]) -> bool {
         Some(Value::Real(value, kind)) => Some((value.abs(), *kind)),
         _ => None,
     };
-    let Some(reals) = elements.iter().map(real).collect::<Option<Vec<_>>>() else { return false };
-    let digits = if reals.iter().any(|&(_, kind)| kind == 4) { f32::MANTISSA_DIGITS } else { f64::MANTISSA_DIGITS };
-    let total: f64 = reals.iter().map(|&(size, _)| size).sum();
+    let Some(terms) = elements.iter().map(real).collect::<Option<Vec<_>>>() else { return false };
+    let digits = if terms.iter().any(|&(_, kind)| kind == 4) { f32::MANTISSA_DIGITS } else { f64::MANTISSA_DIGITS };
+    let total: f64 = terms.iter().map(|&(size, _)| size).sum();
     // One digit is kept in reserve, because the total and its logarithm are rounded too.
     let unit = (total.log2().ceil() + 1.0 - f64::from(digits)).exp2();
-    total == 0.0 || total.is_finite() && reals.iter().all(|&(size, _)| size % unit == 0.0)
+    total == 0.0 || total.is_finite() && terms.iter().all(|&(size, _)| size % unit == 0.0)
 }
 
 /// Evaluates a reduction such as `sum` or `maxval`. Sums and products of reals are unknown if they may depend on the
 /// order of the operations.
-fn reduced(name: &str, of: &Data) -> Option<Value> {
-    let Data::Array(elements) = of else { return None };
+fn reduced(name: &str, array: &Data) -> Option<Value> {
+    let Data::Array(elements) = array else { return None };
     let is_exact = name == "sum" && is_sum_exact(elements);
     let mut elements = elements.iter();
     let mut result = elements.next()?.clone()?;
@@ -122,34 +124,36 @@ fn reduced(name: &str, of: &Data) -> Option<Value> {
 }
 
 /// Returns the larger or smaller of two numbers, or `None` if either is a NaN.
-fn extreme(one: &Value, other: &Value, is_max: bool) -> Option<Value> {
+fn extreme(left: &Value, right: &Value, is_max: bool) -> Option<Value> {
     let is_nan = |value: &Value| matches!(value, Value::Real(value, _) if value.is_nan());
-    if is_nan(one) || is_nan(other) {
+    if is_nan(left) || is_nan(right) {
         return None;
     }
-    let Value::Logical(is_less) = operation(DataOperator::Less, one, other)? else { return None };
-    Some(if is_less == is_max { other.clone() } else { one.clone() })
+    let Value::Logical(is_less) = operation(DataOperator::Less, left, right)? else { return None };
+    Some(if is_less == is_max { right.clone() } else { left.clone() })
 }
 
-fn binary(name: &str, one: &Value, other: &Value) -> Option<Value> {
-    match (name, one, other) {
-        ("mod" | "modulo" | "sign", &Value::Integer(one), &Value::Integer(other)) => {
-            let operands = [one.try_into().ok()?, other.try_into().ok()?];
+fn binary(name: &str, left: &Value, right: &Value) -> Option<Value> {
+    match (name, left, right) {
+        ("mod" | "modulo" | "sign", &Value::Integer(left), &Value::Integer(right)) => {
+            let operands = [left.try_into().ok()?, right.try_into().ok()?];
             Some(Value::Integer(intrinsics::function(name)?.evaluation?.of_scalars(&operands)?.into()))
         }
-        ("sign", Value::Real(one, kind), Value::Real(other, _)) => Some(Value::Real(one.copysign(*other), *kind)),
+        ("sign", Value::Real(magnitude, kind), Value::Real(sign, _)) => {
+            Some(Value::Real(magnitude.copysign(*sign), *kind))
+        }
         ("index", Value::Character(text), Value::Character(part)) => {
-            let found = text.windows(part.len().max(1)).position(|window| window == part.as_ref());
-            (!part.is_empty()).then(|| Value::Integer(found.map_or(0, |at| at as i128 + 1)))
+            let position = text.windows(part.len().max(1)).position(|window| window == part.as_ref());
+            (!part.is_empty()).then(|| Value::Integer(position.map_or(0, |offset| offset as i128 + 1)))
         }
         ("scan", Value::Character(text), Value::Character(set)) => {
-            let found = text.iter().position(|byte| set.contains(byte));
+            let position = text.iter().position(|byte| set.contains(byte));
             // Trailing blanks of the string are not stored.
-            (!set.contains(&b' ')).then(|| Value::Integer(found.map_or(0, |at| at as i128 + 1)))
+            (!set.contains(&b' ')).then(|| Value::Integer(position.map_or(0, |offset| offset as i128 + 1)))
         }
         ("verify", Value::Character(text), Value::Character(set)) => {
-            let found = text.iter().position(|byte| !set.contains(byte));
-            found.map(|at| Value::Integer(at as i128 + 1))
+            let position = text.iter().position(|byte| !set.contains(byte));
+            position.map(|offset| Value::Integer(offset as i128 + 1))
         }
         _ => None,
     }

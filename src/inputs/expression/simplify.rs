@@ -20,17 +20,18 @@ struct Simplifier<'v> {
 }
 
 impl Simplifier<'_> {
-    fn condition(&self, of: &DataExpression) -> DataExpression {
-        match of {
-            DataExpression::And(parts) => {
-                parts.iter().fold(DataExpression::logical(true), |all, part| all.and(self.condition(part)))
-            }
+    fn condition(&self, expression: &DataExpression) -> DataExpression {
+        match expression {
+            DataExpression::And(parts) => parts
+                .iter()
+                .fold(DataExpression::logical(true), |conjunction, part| conjunction.and(self.condition(part))),
             DataExpression::Or(parts) => {
-                let joined =
-                    parts.iter().fold(DataExpression::logical(false), |any, part| any.or(self.condition(part)));
+                let joined = parts
+                    .iter()
+                    .fold(DataExpression::logical(false), |disjunction, part| disjunction.or(self.condition(part)));
                 match joined {
                     DataExpression::Or(parts) => self.alternatives(parts),
-                    other => other,
+                    expression => expression,
                 }
             }
             DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
@@ -40,13 +41,13 @@ impl Simplifier<'_> {
                 step: *step,
                 condition: Box::new(self.condition(condition)),
             },
-            other => self.sums(other),
+            expression => self.sums(expression),
         }
     }
 
     /// Folds the constants in integer sums: `i + 1 - 1` becomes `i`. For reals this would change the value.
-    fn sums(&self, of: &DataExpression) -> DataExpression {
-        of.replaced(&|part| match part {
+    fn sums(&self, expression: &DataExpression) -> DataExpression {
+        expression.replaced(&|part| match part {
             DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) => {
                 let (left, right) = (self.sums(left), self.sums(right));
                 Some(self.sum(*operator, left, right))
@@ -78,8 +79,8 @@ impl Simplifier<'_> {
     }
 
     /// Splits an integer expression into a term and a constant offset: `n` and 1 for `n + 1`.
-    fn split<'e>(&self, of: &'e DataExpression) -> (&'e DataExpression, i128) {
-        if let DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) = of
+    fn split<'e>(&self, expression: &'e DataExpression) -> (&'e DataExpression, i128) {
+        if let DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) = expression
             && let DataExpression::Constant(Value::Integer(constant)) = right.as_ref()
             && self.is_integer(left)
         {
@@ -87,19 +88,19 @@ impl Simplifier<'_> {
             let constant = if *operator == DataOperator::Add { *constant } else { -constant };
             return (term, inner + constant);
         }
-        (of, 0)
+        (expression, 0)
     }
 
-    fn is_integer(&self, of: &DataExpression) -> bool {
-        matches!(type_of(of, self.variables), Some(DataType::Integer(_)))
+    fn is_integer(&self, expression: &DataExpression) -> bool {
+        matches!(type_of(expression, self.variables), Some(DataType::Integer(_)))
     }
 
     /// Converts a comparison of an integer expression with a constant to the ranges of integers that satisfy the
     /// comparison.
-    fn ranges<'e>(&self, of: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
-        let (operator, left, right) = match of {
+    fn ranges<'e>(&self, condition: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
+        let (operator, left, right) = match condition {
             DataExpression::Binary(operator, left, right) => (*operator, left, right),
-            DataExpression::Not(of) => match of.as_ref() {
+            DataExpression::Not(operand) => match operand.as_ref() {
                 DataExpression::Binary(operator, left, right) => (operator.opposite()?, left, right),
                 _ => return None,
             },
@@ -126,56 +127,71 @@ impl Simplifier<'_> {
     /// Builds the disjunction of `parts` without the redundant operands.
     fn alternatives(&self, parts: Vec<DataExpression>) -> DataExpression {
         let ranges: Vec<Option<(&DataExpression, Ranges)>> = parts.iter().map(|part| self.ranges(part)).collect();
-        let mut kept: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
-        for (index, of) in ranges.iter().enumerate() {
-            let Some((term, own)) = of else { continue };
-            let same: Vec<usize> = (0..parts.len())
-                .filter(|&other| ranges[other].as_ref().is_some_and(|(another, _)| another == term))
+        let mut operands: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
+        for (index, term_ranges) in ranges.iter().enumerate() {
+            let Some((term, own_ranges)) = term_ranges else { continue };
+            let siblings: Vec<usize> = (0..parts.len())
+                .filter(|&candidate| ranges[candidate].as_ref().is_some_and(|(other_term, _)| other_term == term))
                 .collect();
-            let all = union(same.iter().filter_map(|&other| ranges[other].as_ref()).flat_map(|it| it.1.clone()));
-            if all == [(LEAST, MAX_MAGNITUDE)] {
+            let merged_ranges = union(
+                siblings
+                    .iter()
+                    .filter_map(|&sibling| ranges[sibling].as_ref())
+                    .flat_map(|sibling_entry| sibling_entry.1.clone()),
+            );
+            if merged_ranges == [(LEAST, MAX_MAGNITUDE)] {
                 return DataExpression::logical(true);
             }
-            if same.first() == Some(&index) && same.len() > 1 {
+            if siblings.first() == Some(&index) && siblings.len() > 1 {
                 // One alternative may cover all the others. Otherwise a single new comparison may.
-                let alone = same.iter().find(|&&other| ranges[other].as_ref().is_some_and(|(_, it)| *it == all));
-                let one = alone.map(|&other| parts[other].clone()).or_else(|| comparison(term, &all));
-                if let Some(one) = one {
-                    same.iter().for_each(|&other| kept[other] = None);
-                    kept[index] = Some(one);
+                let covering_sibling = siblings.iter().find(|&&sibling| {
+                    ranges[sibling].as_ref().is_some_and(|(_, sibling_ranges)| *sibling_ranges == merged_ranges)
+                });
+                let replacement = covering_sibling
+                    .map(|&sibling| parts[sibling].clone())
+                    .or_else(|| comparison(term, &merged_ranges));
+                if let Some(replacement) = replacement {
+                    siblings.iter().for_each(|&sibling| operands[sibling] = None);
+                    operands[index] = Some(replacement);
                     continue;
                 }
             }
-            let is_implied = same.iter().filter(|&&other| other != index && kept[other].is_some()).any(|&other| {
-                ranges[other].as_ref().is_some_and(|(_, others)| {
-                    let is_within = |range: &(i128, i128)| others.iter().any(|it| it.0 <= range.0 && range.1 <= it.1);
-                    own.iter().all(is_within)
-                })
-            });
+            let is_implied =
+                siblings.iter().filter(|&&sibling| sibling != index && operands[sibling].is_some()).any(|&sibling| {
+                    ranges[sibling].as_ref().is_some_and(|(_, sibling_ranges)| {
+                        let is_within = |range: &(i128, i128)| {
+                            sibling_ranges
+                                .iter()
+                                .any(|sibling_range| sibling_range.0 <= range.0 && range.1 <= sibling_range.1)
+                        };
+                        own_ranges.iter().all(is_within)
+                    })
+                });
             if is_implied {
-                kept[index] = None;
+                operands[index] = None;
             }
         }
-        let is_implied = |part: &DataExpression| parts.iter().any(|other| is_other_value(part, other));
-        let kept = kept.into_iter().flatten().filter(|part| !is_implied(part));
-        kept.fold(DataExpression::logical(false), DataExpression::or)
+        let is_implied = |part: &DataExpression| parts.iter().any(|other_part| is_other_value(part, other_part));
+        let operands = operands.into_iter().flatten().filter(|part| !is_implied(part));
+        operands.fold(DataExpression::logical(false), DataExpression::or)
     }
 }
 
-/// Returns whether `one` is `x == 'a'` and `other` is `x /= 'b'` for two different strings, so that `one` implies
-/// `other`.
-fn is_other_value(one: &DataExpression, other: &DataExpression) -> bool {
+/// Returns whether `equality` is `x == 'a'` and `inequality` is `x /= 'b'` for two different strings, so that `equality` implies
+/// `inequality`.
+fn is_other_value(equality: &DataExpression, inequality: &DataExpression) -> bool {
     let (
         DataExpression::Binary(DataOperator::Equal, left, right),
-        DataExpression::Binary(DataOperator::NotEqual, same, another),
-    ) = (one, other)
+        DataExpression::Binary(DataOperator::NotEqual, other_left, other_right),
+    ) = (equality, inequality)
     else {
         return false;
     };
-    match (right.as_ref(), another.as_ref()) {
-        (DataExpression::Constant(Value::Character(right)), DataExpression::Constant(Value::Character(another))) => {
-            left == same && right != another
-        }
+    match (right.as_ref(), other_right.as_ref()) {
+        (
+            DataExpression::Constant(Value::Character(right)),
+            DataExpression::Constant(Value::Character(other_right)),
+        ) => left == other_left && right != other_right,
         _ => false,
     }
 }
@@ -184,14 +200,14 @@ fn is_other_value(one: &DataExpression, other: &DataExpression) -> bool {
 fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
     let mut ranges: Ranges = ranges.collect();
     ranges.sort_unstable();
-    let mut found: Ranges = Vec::new();
+    let mut merged_ranges: Ranges = Vec::new();
     for (from, to) in ranges {
-        match found.last_mut() {
+        match merged_ranges.last_mut() {
             Some(last) if from <= last.1 + 1 => last.1 = last.1.max(to),
-            _ => found.push((from, to)),
+            _ => merged_ranges.push((from, to)),
         }
     }
-    found
+    merged_ranges
 }
 
 /// Returns a single comparison that is true exactly if `term` lies in `ranges`, or `None` if there is no such

@@ -19,9 +19,9 @@ impl Printer<'_> {
         self.variables.get(variable.index()).map_or("?", |variable| &variable.name)
     }
 
-    fn text(&self, expression: &DataExpression, around: BindingStrength) -> String {
+    fn text(&self, expression: &DataExpression, outer_strength: BindingStrength) -> String {
         let (text, strength) = self.piece(expression);
-        if strength < around { format!("({text})") } else { text }
+        if strength < outer_strength { format!("({text})") } else { text }
     }
 
     fn list(&self, parts: &[DataExpression]) -> String {
@@ -43,28 +43,29 @@ impl Printer<'_> {
             DataExpression::Variable(variable) => (self.name(*variable).to_owned(), BindingStrength::Primary),
             DataExpression::Element(variable, subscripts) => {
                 let subscripts: Vec<_> =
-                    subscripts.iter().map(|it| self.text(it, BindingStrength::Equivalence)).collect();
+                    subscripts.iter().map(|subscript| self.text(subscript, BindingStrength::Equivalence)).collect();
                 (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
             }
             DataExpression::Section(variable, subscripts) => {
-                let subscripts: Vec<_> = subscripts.iter().map(|it| self.subscript(it)).collect();
+                let subscripts: Vec<_> = subscripts.iter().map(|subscript| self.subscript(subscript)).collect();
                 (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
             }
-            DataExpression::Substring(of, from, to) => {
-                let of = self.text(of, BindingStrength::Primary);
+            DataExpression::Substring(parent, from, to) => {
+                let parent = self.text(parent, BindingStrength::Primary);
                 let from = self.text(from, BindingStrength::Equivalence);
                 let to = to.as_ref().map_or(String::new(), |to| self.text(to, BindingStrength::Equivalence));
-                (format!("{of}({from}:{to})"), BindingStrength::Primary)
+                (format!("{parent}({from}:{to})"), BindingStrength::Primary)
             }
-            DataExpression::Not(of) => self.negated(of),
-            DataExpression::Negate(of) => {
-                (format!("-{}", self.text(of, BindingStrength::Product)), BindingStrength::Sum)
+            DataExpression::Not(operand) => self.negated(operand),
+            DataExpression::Negate(operand) => {
+                (format!("-{}", self.text(operand, BindingStrength::Product)), BindingStrength::Sum)
             }
             DataExpression::Binary(operator, left, right) => self.operation(*operator, left, right),
             DataExpression::And(parts) => self.joined(parts, " .and. ", BindingStrength::And),
             DataExpression::Or(parts) => self.joined(parts, " .or. ", BindingStrength::Or),
             DataExpression::Call(name, arguments) if name == CONCATENATE => {
-                let operands = arguments.iter().step_by(2).map(|it| self.text(it, BindingStrength::Concatenation));
+                let operands =
+                    arguments.iter().step_by(2).map(|operand| self.text(operand, BindingStrength::Concatenation));
                 (operands.collect::<Vec<_>>().join("//"), BindingStrength::Sum)
             }
             DataExpression::FromText(read) => {
@@ -92,14 +93,14 @@ impl Printer<'_> {
         }
     }
 
-    fn negated(&self, of: &DataExpression) -> (String, BindingStrength) {
+    fn negated(&self, operand: &DataExpression) -> (String, BindingStrength) {
         if self.is_loose
-            && let DataExpression::Binary(operator, left, right) = of
+            && let DataExpression::Binary(operator, left, right) = operand
             && let Some(opposite) = operator.opposite()
         {
             return self.operation(opposite, left, right);
         }
-        (format!(".not. {}", self.text(of, BindingStrength::Comparison)), BindingStrength::Not)
+        (format!(".not. {}", self.text(operand, BindingStrength::Comparison)), BindingStrength::Not)
     }
 
     fn operation(

@@ -226,9 +226,11 @@ impl DataExpression {
 
     /// Builds a binary operation, folding it if both operands are small integers.
     pub fn binary(operator: DataOperator, left: DataExpression, right: DataExpression) -> Self {
-        if let (DataExpression::Constant(Value::Integer(one)), DataExpression::Constant(Value::Integer(other))) =
-            (&left, &right)
-            && let Some(value) = of_integers(operator, *one, *other)
+        if let (
+            DataExpression::Constant(Value::Integer(left_value)),
+            DataExpression::Constant(Value::Integer(right_value)),
+        ) = (&left, &right)
+            && let Some(value) = of_integers(operator, *left_value, *right_value)
         {
             return DataExpression::Constant(value);
         }
@@ -246,20 +248,20 @@ impl DataExpression {
     }
 
     /// Builds a conjunction or disjunction without neutral or repeated operands.
-    fn joined(one: DataExpression, other: DataExpression, is_and: bool) -> Self {
+    fn joined(left: DataExpression, right: DataExpression, is_and: bool) -> Self {
         // Operands that were joined earlier need not be compared with each other again.
-        let (mut parts, others) = match (one, other) {
-            (DataExpression::And(parts), other) if is_and => (parts, vec![other]),
-            (DataExpression::Or(parts), other) if !is_and => (parts, vec![other]),
-            (one, other) => (Vec::new(), vec![one, other]),
+        let (mut parts, new_parts) = match (left, right) {
+            (DataExpression::And(parts), right) if is_and => (parts, vec![right]),
+            (DataExpression::Or(parts), right) if !is_and => (parts, vec![right]),
+            (left, right) => (Vec::new(), vec![left, right]),
         };
         let joined = parts.len();
-        let others = others.into_iter().flat_map(|part| match part {
+        let new_parts = new_parts.into_iter().flat_map(|part| match part {
             DataExpression::And(parts) if is_and => parts,
             DataExpression::Or(parts) if !is_and => parts,
             part => vec![part],
         });
-        for part in others {
+        for part in new_parts {
             if part.is_logical(!is_and) {
                 return part;
             }
@@ -268,7 +270,8 @@ impl DataExpression {
             }
         }
         // One of two opposites holds, unless what they compare is unknown.
-        let has_opposite = |new: &DataExpression| parts.iter().any(|other| new.negates(other) || other.negates(new));
+        let has_opposite =
+            |new: &DataExpression| parts.iter().any(|operand| new.negates(operand) || operand.negates(new));
         if parts[joined..].iter().any(|new| has_opposite(new) && !new.has_unknown()) {
             return DataExpression::logical(!is_and);
         }
@@ -286,19 +289,19 @@ impl DataExpression {
     pub fn not(self) -> Self {
         match self {
             DataExpression::Constant(Value::Logical(value)) => DataExpression::logical(!value),
-            DataExpression::Not(of) => *of,
+            DataExpression::Not(operand) => *operand,
             DataExpression::And(parts) => {
-                parts.into_iter().fold(DataExpression::logical(false), |all, part| all.or(part.not()))
+                parts.into_iter().fold(DataExpression::logical(false), |disjunction, part| disjunction.or(part.not()))
             }
             DataExpression::Or(parts) => {
-                parts.into_iter().fold(DataExpression::logical(true), |all, part| all.and(part.not()))
+                parts.into_iter().fold(DataExpression::logical(true), |conjunction, part| conjunction.and(part.not()))
             }
             DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right) => {
                 // These two are opposites for NaN, too.
                 DataExpression::Binary(operator.opposite().unwrap_or(operator), left, right)
             }
             DataExpression::Unknown => DataExpression::Unknown,
-            other => DataExpression::Not(Box::new(other)),
+            condition => DataExpression::Not(Box::new(condition)),
         }
     }
 
@@ -306,21 +309,22 @@ impl DataExpression {
     fn negates(&self, other: &DataExpression) -> bool {
         match (self, other) {
             (DataExpression::Constant(_), DataExpression::Constant(_)) => self.clone().not() == *other,
-            (DataExpression::And(parts), DataExpression::Or(others))
-            | (DataExpression::Or(parts), DataExpression::And(others)) => {
-                parts.len() == others.len() && parts.iter().zip(others).all(|(part, other)| part.negates(other))
+            (DataExpression::And(parts), DataExpression::Or(other_parts))
+            | (DataExpression::Or(parts), DataExpression::And(other_parts)) => {
+                parts.len() == other_parts.len()
+                    && parts.iter().zip(other_parts).all(|(part, other_part)| part.negates(other_part))
             }
-            (DataExpression::Not(of), _) => **of == *other,
-            (DataExpression::Binary(one @ (DataOperator::Equal | DataOperator::NotEqual), left, right), _) => {
+            (DataExpression::Not(operand), _) => **operand == *other,
+            (DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right), _) => {
                 match other {
                     DataExpression::Binary(opposite, first, second) => {
-                        one.opposite() == Some(*opposite) && left == first && right == second
+                        operator.opposite() == Some(*opposite) && left == first && right == second
                     }
                     _ => false,
                 }
             }
             (DataExpression::Unknown, _) => *other == DataExpression::Unknown,
-            (_, DataExpression::Not(of)) => *self == **of,
+            (_, DataExpression::Not(operand)) => *self == **operand,
             _ => false,
         }
     }
@@ -346,12 +350,12 @@ impl DataExpression {
             DataExpression::Section(_, subscripts) => {
                 subscripts.iter().for_each(|subscript| subscript.each_part(visit))
             }
-            DataExpression::Substring(of, from, to) => {
-                visit(of);
+            DataExpression::Substring(parent, from, to) => {
+                visit(parent);
                 visit(from);
                 to.as_deref().into_iter().for_each(visit);
             }
-            DataExpression::Not(of) | DataExpression::Negate(of) => visit(of),
+            DataExpression::Not(operand) | DataExpression::Negate(operand) => visit(operand),
             DataExpression::FromText(read) => visit(&read.text),
             DataExpression::Binary(_, left, right) => {
                 visit(left);
@@ -377,26 +381,26 @@ impl DataExpression {
         }
     }
 
-    /// Calls `each` with every variable that occurs in the expression, in order.
-    pub fn variables(&self, each: &mut dyn FnMut(DataVariableId)) {
+    /// Calls `visit` with every variable that occurs in the expression, in order.
+    pub fn variables(&self, visit: &mut dyn FnMut(DataVariableId)) {
         if let Some(variable) = self.own_variable() {
-            each(variable);
+            visit(variable);
         }
-        self.each_part(&mut |part| part.variables(each));
+        self.each_part(&mut |part| part.variables(visit));
     }
 
     /// Returns whether the expression or any subexpression satisfies `test`.
     fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
-        let mut found = test(self);
-        if !found {
-            self.each_part(&mut |part| found = found || part.any_node(test));
+        let mut has_match = test(self);
+        if !has_match {
+            self.each_part(&mut |part| has_match = has_match || part.any_node(test));
         }
-        found
+        has_match
     }
 
-    /// Returns whether the expression mentions a variable for which `is_one` returns true.
-    pub fn mentions(&self, is_one: &dyn Fn(DataVariableId) -> bool) -> bool {
-        self.any_node(&|node| node.own_variable().is_some_and(is_one))
+    /// Returns whether the expression mentions a variable for which `predicate` returns true.
+    pub fn mentions(&self, predicate: &dyn Fn(DataVariableId) -> bool) -> bool {
+        self.any_node(&|node| node.own_variable().is_some_and(predicate))
     }
 
     /// Returns whether any part of the expression is unknown.
@@ -414,37 +418,42 @@ impl DataExpression {
     /// Rewrites the expression. `replace` returns the replacement for a node, or `None` to descend into the node's
     /// operands.
     pub fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataExpression {
-        if let Some(other) = replace(self) {
-            return other;
+        if let Some(replacement) = replace(self) {
+            return replacement;
         }
-        let each = |part: &DataExpression| part.replaced(replace);
+        let rewrite = |part: &DataExpression| part.replaced(replace);
         let boxed = |part: &DataExpression| Box::new(part.replaced(replace));
         match self {
             DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => self.clone(),
             DataExpression::Element(variable, parts) => {
-                DataExpression::Element(*variable, parts.iter().map(each).collect())
+                DataExpression::Element(*variable, parts.iter().map(rewrite).collect())
             }
-            DataExpression::Section(variable, subscripts) => {
-                DataExpression::Section(*variable, subscripts.iter().map(|it| it.replaced(replace)).collect())
+            DataExpression::Section(variable, subscripts) => DataExpression::Section(
+                *variable,
+                subscripts.iter().map(|subscript| subscript.replaced(replace)).collect(),
+            ),
+            DataExpression::Substring(parent, from, to) => {
+                DataExpression::Substring(boxed(parent), boxed(from), to.as_deref().map(boxed))
             }
-            DataExpression::Substring(of, from, to) => {
-                DataExpression::Substring(boxed(of), boxed(from), to.as_deref().map(boxed))
-            }
-            DataExpression::FromText(read) => match each(&read.text) {
+            DataExpression::FromText(read) => match rewrite(&read.text) {
                 DataExpression::Unknown => DataExpression::Unknown,
                 text => DataExpression::FromText(Box::new(InternalRead { text, ..read.as_ref().clone() })),
             },
-            DataExpression::Not(of) => each(of).not(),
-            DataExpression::Negate(of) => DataExpression::Negate(boxed(of)),
-            DataExpression::Binary(operator, left, right) => DataExpression::binary(*operator, each(left), each(right)),
-            DataExpression::And(parts) => {
-                parts.iter().fold(DataExpression::logical(true), |all, part| all.and(part.replaced(replace)))
+            DataExpression::Not(operand) => rewrite(operand).not(),
+            DataExpression::Negate(operand) => DataExpression::Negate(boxed(operand)),
+            DataExpression::Binary(operator, left, right) => {
+                DataExpression::binary(*operator, rewrite(left), rewrite(right))
             }
-            DataExpression::Or(parts) => {
-                parts.iter().fold(DataExpression::logical(false), |all, part| all.or(part.replaced(replace)))
+            DataExpression::And(parts) => parts
+                .iter()
+                .fold(DataExpression::logical(true), |conjunction, part| conjunction.and(part.replaced(replace))),
+            DataExpression::Or(parts) => parts
+                .iter()
+                .fold(DataExpression::logical(false), |disjunction, part| disjunction.or(part.replaced(replace))),
+            DataExpression::Call(name, parts) => {
+                DataExpression::Call(name.clone(), parts.iter().map(rewrite).collect())
             }
-            DataExpression::Call(name, parts) => DataExpression::Call(name.clone(), parts.iter().map(each).collect()),
-            DataExpression::Array(parts) => DataExpression::Array(parts.iter().map(each).collect()),
+            DataExpression::Array(parts) => DataExpression::Array(parts.iter().map(rewrite).collect()),
             DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
                 variable: *variable,
                 lower: boxed(lower),
@@ -458,32 +467,34 @@ impl DataExpression {
     /// Substitutes an expression for a scalar variable.
     pub fn with_value(&self, variable: DataVariableId, value: &DataExpression) -> DataExpression {
         self.replaced(&|part| match part {
-            DataExpression::Variable(it) if *it == variable => Some(value.clone()),
+            DataExpression::Variable(candidate) if *candidate == variable => Some(value.clone()),
             // The quantifier binds a different variable of that name.
             DataExpression::All { variable: bound, .. } if *bound == variable => Some(part.clone()),
             _ => None,
         })
     }
 
-    /// Replaces each variable for which `is_one` returns true by an unknown value.
-    pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
+    /// Replaces each variable for which `predicate` returns true by an unknown value.
+    pub fn without(&self, predicate: &impl Fn(DataVariableId) -> bool) -> DataExpression {
         let is_reference = |part: &DataExpression| !matches!(part, DataExpression::All { .. });
-        self.replaced(&|part| part.own_variable().filter(|&it| is_reference(part) && is_one(it)).map(|_| Self::Unknown))
+        self.replaced(&|part| {
+            part.own_variable().filter(|&variable| is_reference(part) && predicate(variable)).map(|_| Self::Unknown)
+        })
     }
 }
 
 /// Evaluates a sum, difference or comparison of two integer constants, if they are within the default integer range.
-fn of_integers(operator: DataOperator, one: i128, other: i128) -> Option<Value> {
+fn of_integers(operator: DataOperator, left: i128, right: i128) -> Option<Value> {
     let number = |value: i128| i32::try_from(value).ok().map(|value| Value::Integer(value.into()));
     match operator {
-        DataOperator::Add => number(one.checked_add(other)?),
-        DataOperator::Subtract => number(one.checked_sub(other)?),
-        DataOperator::Equal => Some(Value::Logical(one == other)),
-        DataOperator::NotEqual => Some(Value::Logical(one != other)),
-        DataOperator::Less => Some(Value::Logical(one < other)),
-        DataOperator::LessEqual => Some(Value::Logical(one <= other)),
-        DataOperator::Greater => Some(Value::Logical(one > other)),
-        DataOperator::GreaterEqual => Some(Value::Logical(one >= other)),
+        DataOperator::Add => number(left.checked_add(right)?),
+        DataOperator::Subtract => number(left.checked_sub(right)?),
+        DataOperator::Equal => Some(Value::Logical(left == right)),
+        DataOperator::NotEqual => Some(Value::Logical(left != right)),
+        DataOperator::Less => Some(Value::Logical(left < right)),
+        DataOperator::LessEqual => Some(Value::Logical(left <= right)),
+        DataOperator::Greater => Some(Value::Logical(left > right)),
+        DataOperator::GreaterEqual => Some(Value::Logical(left >= right)),
         DataOperator::Multiply
         | DataOperator::Divide
         | DataOperator::Power
@@ -503,10 +514,12 @@ impl DataSubscript {
 
     /// Rewrites the expressions in the subscript, as [`DataExpression::replaced`] does.
     pub(crate) fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
-        let each = |part: &Option<DataExpression>| part.as_ref().map(|part| part.replaced(replace));
+        let rewrite = |part: &Option<DataExpression>| part.as_ref().map(|part| part.replaced(replace));
         match self {
             DataSubscript::Index(index) => DataSubscript::Index(index.replaced(replace)),
-            DataSubscript::Range(lower, upper, step) => DataSubscript::Range(each(lower), each(upper), each(step)),
+            DataSubscript::Range(lower, upper, step) => {
+                DataSubscript::Range(rewrite(lower), rewrite(upper), rewrite(step))
+            }
         }
     }
 }

@@ -21,7 +21,7 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
         DataExpression::Not(_) | DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
             Some(DataType::Logical(4))
         }
-        DataExpression::Negate(of) => type_of(of, variables),
+        DataExpression::Negate(operand) => type_of(operand, variables),
         DataExpression::Binary(operator, left, right) => match operator {
             DataOperator::Add
             | DataOperator::Subtract
@@ -30,8 +30,12 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
             | DataOperator::Power => {
                 let (left, right) = (type_of(left, variables)?, type_of(right, variables)?);
                 Some(match (left, right) {
-                    (DataType::Integer(one), DataType::Integer(other)) => DataType::Integer(one.max(other)),
-                    (DataType::Real(one), DataType::Real(other)) => DataType::Real(one.max(other)),
+                    (DataType::Integer(left_kind), DataType::Integer(right_kind)) => {
+                        DataType::Integer(left_kind.max(right_kind))
+                    }
+                    (DataType::Real(left_kind), DataType::Real(right_kind)) => {
+                        DataType::Real(left_kind.max(right_kind))
+                    }
                     (DataType::Real(kind), DataType::Integer(_)) | (DataType::Integer(_), DataType::Real(kind)) => {
                         DataType::Real(kind)
                     }
@@ -43,7 +47,7 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
         DataExpression::Array(parts) => type_of(parts.first()?, variables),
         DataExpression::Call(name, arguments) => {
             let function = intrinsics::function(name)?;
-            let kind = match function.position("kind").and_then(|at| arguments.get(at)) {
+            let kind = match function.position("kind").and_then(|position| arguments.get(position)) {
                 Some(DataExpression::Constant(Value::Integer(kind))) => Some(u8::try_from(*kind).ok()?),
                 Some(_) => return None,
                 None => None,

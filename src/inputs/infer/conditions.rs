@@ -85,7 +85,7 @@ impl<'p> Flow<'p> {
         }
         let mut is_dead = vec![false; program.nodes.len()];
         let mut pending: Vec<CodeNodeId> =
-            order.iter().copied().filter(|&it| matches!(program.nodes[it].kind, NodeKind::Fail(_))).collect();
+            order.iter().copied().filter(|&node| matches!(program.nodes[node].kind, NodeKind::Fail(_))).collect();
         while let Some(node) = pending.pop() {
             if std::mem::replace(&mut is_dead[node], true) {
                 continue;
@@ -118,9 +118,9 @@ impl<'p> Flow<'p> {
         }
     }
 
-    /// Returns the nodes from which `targets` can be reached without passing `without`.
-    pub(crate) fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
-        reaching(&self.predecessors, targets.to_vec(), &|node| Some(node) != without)
+    /// Returns the nodes from which `targets` can be reached without passing `barrier`.
+    pub(crate) fn reaching(&self, targets: &[CodeNodeId], barrier: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+        reaching(&self.predecessors, targets.to_vec(), &|node| Some(node) != barrier)
     }
 
     /// Returns the nodes whose preconditions depend on the precondition of `node`. These are the predecessors of `node`
@@ -138,8 +138,8 @@ impl<'p> Flow<'p> {
 
     /// Analyses the body of a DO loop.
     fn rounds(&self, head: CodeNodeId) -> Rounds {
-        let again: Vec<CodeNodeId> = self.ends_of_rounds(head).collect();
-        let nodes = self.reaching(&again, Some(head));
+        let latches: Vec<CodeNodeId> = self.ends_of_rounds(head).collect();
+        let nodes = self.reaching(&latches, Some(head));
         let leaves = |node: &CodeNodeId| {
             let next = successors(&self.program.nodes[*node].kind);
             next.iter().any(|next| *next != head && !nodes.contains(next) && !self.is_dead[*next])
@@ -171,31 +171,31 @@ impl<'p> Flow<'p> {
     /// Returns each source line at which the program may fail, with the failing nodes on that line. A line with several
     /// messages is listed once for each message.
     fn failures(&self) -> Vec<(CodeLine, Vec<CodeNodeId>)> {
-        let mut found: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
-        let mut known: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
+        let mut failures: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
+        let mut failure_indices: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
         for &node in &self.order {
             let NodeKind::Fail(message) = &self.program.nodes[node].kind else { continue };
             let site = self.program.nodes[node].site;
-            let at = *known.entry((site, message)).or_insert_with(|| {
-                found.push((site, Vec::new()));
-                found.len() - 1
+            let index = *failure_indices.entry((site, message)).or_insert_with(|| {
+                failures.push((site, Vec::new()));
+                failures.len() - 1
             });
-            found[at].1.push(node);
+            failures[index].1.push(node);
         }
-        found
+        failures
     }
 
     /// Returns the READs and the nodes that are reachable from them.
     fn after_reads(&self) -> FixedBitSet {
-        let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
+        let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
         let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
         let mut pending: Vec<CodeNodeId> = self.order.iter().copied().filter(is_read).collect();
         while let Some(node) = pending.pop() {
-            if !found.put(node) {
+            if !reachable.put(node) {
                 pending.extend(successors(&self.program.nodes[node].kind));
             }
         }
-        found
+        reachable
     }
 
     /// Returns the conditions that must hold after each READ. With `approximate`, partly unknown conditions are
@@ -212,23 +212,26 @@ impl<'p> Flow<'p> {
                 _ => String::new(),
             };
             for (read, conditions) in FailurePropagation::conditions(self, &nodes, &after_reads, approximate) {
-                let of_read = needs.entry(read).or_default();
+                let requirements = needs.entry(read).or_default();
                 for condition in conditions {
                     let is_approximate = !can_be(&condition, false);
                     let condition = if is_approximate { known_part(&condition) } else { Some(condition) };
-                    let condition = condition.filter(|it| !is_approximate || approximate && can_be(it, false));
-                    let condition = condition.map(|it| simplified(&it, &self.program.variables));
-                    let Some(condition) = condition.filter(|it| !always_holds(it)) else { continue };
-                    let need = DataCondition { condition, site, message: message.clone(), is_approximate };
-                    if !of_read.contains(&need) {
-                        of_read.push(need);
+                    let condition =
+                        condition.filter(|condition| !is_approximate || approximate && can_be(condition, false));
+                    let condition = condition.map(|condition| simplified(&condition, &self.program.variables));
+                    let Some(condition) = condition.filter(|condition| !always_holds(condition)) else { continue };
+                    let requirement = DataCondition { condition, site, message: message.clone(), is_approximate };
+                    if !requirements.contains(&requirement) {
+                        requirements.push(requirement);
                     }
                 }
             }
         }
-        for of_read in needs.values_mut() {
+        for requirements in needs.values_mut() {
             // The simplest conditions come first, because a value that violates one becomes unknown for the others.
-            of_read.sort_by_key(|need| (need.is_approximate, variable_count(&need.condition), need.site));
+            requirements.sort_by_key(|requirement| {
+                (requirement.is_approximate, variable_count(&requirement.condition), requirement.site)
+            });
         }
         needs
     }
@@ -255,9 +258,14 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         after_reads: &FixedBitSet,
         approximate: bool,
     ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
-        let nothing = Rc::new(DataExpression::logical(true));
-        let mut backward =
-            FailurePropagation { flow, targets, conditions: FxHashMap::default(), kept: BTreeMap::new(), nothing };
+        let true_condition = Rc::new(DataExpression::logical(true));
+        let mut backward = FailurePropagation {
+            flow,
+            targets,
+            conditions: FxHashMap::default(),
+            kept: BTreeMap::new(),
+            nothing: true_condition,
+        };
         let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
         for _ in 0..PASSES {
             let mut pending = std::mem::take(&mut next_pass);
@@ -294,11 +302,11 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
     }
 
-    /// Returns the condition that must hold before a node. Variables for which `is_one` returns true are replaced by
+    /// Returns the condition that must hold before a node. Variables for which `predicate` returns true are replaced by
     /// unknown values.
-    fn without(&self, node: CodeNodeId, is_one: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
+    fn without(&self, node: CodeNodeId, predicate: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
         let condition = self.condition_before(node);
-        if condition.mentions(is_one) { Rc::new(condition.without(is_one)) } else { condition }
+        if condition.mentions(predicate) { Rc::new(condition.without(predicate)) } else { condition }
     }
 
     fn before(&mut self, node: CodeNodeId) -> Rc<DataExpression> {
@@ -306,12 +314,14 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         match &program.nodes[node].kind {
             NodeKind::Pass(next) | NodeKind::Position(_, _, next) => self.condition_before(*next),
             NodeKind::Again(head) => Rc::new(self.next_round(*head)),
-            NodeKind::Assign(place, value, next) => self.assigned(place, value, *next),
-            NodeKind::Allocate(variable, _, next) => self.without(*next, &|it| it == *variable),
-            NodeKind::Forget(variables, next) => self.without(*next, &|it| variables.binary_search(&it).is_ok()),
-            NodeKind::Open(open) => self.without(open.next, &|it| Some(it) == open.new_unit),
-            NodeKind::Branch(condition, then, otherwise) => self.branch(condition, *then, *otherwise),
-            NodeKind::Do(of) => Rc::new(self.loop_of(node, of)),
+            NodeKind::Assign(target, value, next) => self.assigned(target, value, *next),
+            NodeKind::Allocate(variable, _, next) => self.without(*next, &|candidate| candidate == *variable),
+            NodeKind::Forget(variables, next) => {
+                self.without(*next, &|variable| variables.binary_search(&variable).is_ok())
+            }
+            NodeKind::Open(open) => self.without(open.next, &|variable| Some(variable) == open.new_unit),
+            NodeKind::Branch(condition, then_node, else_node) => self.branch(condition, *then_node, *else_node),
+            NodeKind::Do(do_loop) => Rc::new(self.loop_of(node, do_loop)),
             NodeKind::Read(read) => Rc::new(self.read(node, read)),
             NodeKind::Fail(_) if self.targets.contains(&node) => Rc::new(DataExpression::logical(false)),
             NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost | NodeKind::Call(_) => {
@@ -320,61 +330,67 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         }
     }
 
-    fn assigned(&self, place: &DataExpression, value: &DataExpression, next: CodeNodeId) -> Rc<DataExpression> {
+    fn assigned(&self, target: &DataExpression, value: &DataExpression, next: CodeNodeId) -> Rc<DataExpression> {
         let after = self.condition_before(next);
         let variables = &self.flow.program.variables;
-        let Some(variable) = variable_of(place) else { return after };
-        if !after.mentions(&|it| it == variable) {
+        let Some(variable) = variable_of(target) else { return after };
+        if !after.mentions(&|candidate| candidate == variable) {
             return after;
         }
-        let of = &variables[variable.index()];
+        let declaration = &variables[variable.index()];
         let value = match value {
-            _ if of.is_opaque => DataExpression::Unknown,
-            value => converted(value, of.data_type, variables),
+            _ if declaration.is_opaque => DataExpression::Unknown,
+            value => converted(value, declaration.data_type, variables),
         };
-        Rc::new(match place {
-            DataExpression::Variable(_) if of.bounds.is_empty() => after.with_value(variable, &value),
+        Rc::new(match target {
+            DataExpression::Variable(_) if declaration.bounds.is_empty() => after.with_value(variable, &value),
             DataExpression::Element(_, indices) => after.replaced(&|part| match part {
-                DataExpression::Element(it, others) if *it == variable => {
-                    let is_constant = |it: &DataExpression| matches!(it, DataExpression::Constant(_));
-                    if others == indices {
+                DataExpression::Element(array, other_indices) if *array == variable => {
+                    let is_constant = |index: &DataExpression| matches!(index, DataExpression::Constant(_));
+                    if other_indices == indices {
                         Some(value.clone())
-                    } else if others.iter().chain(indices).all(is_constant) {
+                    } else if other_indices.iter().chain(indices).all(is_constant) {
                         Some(part.clone())
                     } else {
                         Some(DataExpression::Unknown)
                     }
                 }
-                DataExpression::Variable(it) | DataExpression::Section(it, _) if *it == variable => {
+                DataExpression::Variable(array) | DataExpression::Section(array, _) if *array == variable => {
                     Some(DataExpression::Unknown)
                 }
                 _ => None,
             }),
-            _ => after.without(&|it| it == variable),
+            _ => after.without(&|candidate| candidate == variable),
         })
     }
 
-    fn branch(&self, condition: &DataExpression, then: CodeNodeId, otherwise: CodeNodeId) -> Rc<DataExpression> {
-        let (first, second) = (self.condition_before(then), self.condition_before(otherwise));
+    fn branch(&self, condition: &DataExpression, then_node: CodeNodeId, else_node: CodeNodeId) -> Rc<DataExpression> {
+        let (first, second) = (self.condition_before(then_node), self.condition_before(else_node));
         if Rc::ptr_eq(&first, &second) || first == second {
             return first;
         }
-        if !self.flow.is_dead[then] && !self.flow.is_dead[otherwise] {
+        if !self.flow.is_dead[then_node] && !self.flow.is_dead[else_node] {
             // A conjunct that both branches need is needed unconditionally.
-            let [first, second] = [first, second].map(|of| Rc::unwrap_or_clone(of).conjuncts());
-            let of_first = first
+            let [first, second] =
+                [first, second].map(|branch_condition| Rc::unwrap_or_clone(branch_condition).conjuncts());
+            let then_conjuncts = first.iter().map(|conjunct| {
+                if second.contains(conjunct) { conjunct.clone() } else { guarded(|| condition.clone().not(), conjunct) }
+            });
+            let else_conjuncts = second
                 .iter()
-                .map(|it| if second.contains(it) { it.clone() } else { guarded(|| condition.clone().not(), it) });
-            let of_second = second.iter().filter(|it| !first.contains(it)).map(|it| guarded(|| condition.clone(), it));
-            return Rc::new(of_first.chain(of_second).fold(DataExpression::logical(true), DataExpression::and));
+                .filter(|conjunct| !first.contains(conjunct))
+                .map(|conjunct| guarded(|| condition.clone(), conjunct));
+            return Rc::new(
+                then_conjuncts.chain(else_conjuncts).fold(DataExpression::logical(true), DataExpression::and),
+            );
         }
         // Code after another site's failure is unreachable, so the path that avoids it needs no guard.
-        let first = match self.flow.is_dead[otherwise] {
+        let first = match self.flow.is_dead[else_node] {
             true if second.is_logical(true) => return first,
             true => first.as_ref().clone(),
             false => guarded(|| condition.clone().not(), &first),
         };
-        let second = match self.flow.is_dead[then] {
+        let second = match self.flow.is_dead[then_node] {
             true => second.as_ref().clone(),
             false => guarded(|| condition.clone(), &second),
         };
@@ -382,56 +398,57 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     }
 
     /// Returns the condition that must hold before a DO loop.
-    fn loop_of(&self, head: CodeNodeId, of: &DoLoop) -> DataExpression {
-        let is_own = |it: DataVariableId| it == of.variable;
-        if of.lower.mentions(&is_own) || of.upper.mentions(&is_own) {
+    fn loop_of(&self, head: CodeNodeId, do_loop: &DoLoop) -> DataExpression {
+        let is_loop_variable = |variable: DataVariableId| variable == do_loop.variable;
+        if do_loop.lower.mentions(&is_loop_variable) || do_loop.upper.mentions(&is_loop_variable) {
             return DataExpression::logical(true);
         }
         let Some(rounds) = self.flow.loops.get(&head) else { return DataExpression::logical(true) };
-        let Some(step) = of.step else { return DataExpression::logical(true) };
+        let Some(step) = do_loop.step else { return DataExpression::logical(true) };
         let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
-        let runs = || DataExpression::binary(compare, of.lower.clone(), of.upper.clone());
-        let (body, after) = (self.condition_before(of.body), self.condition_before(of.after));
+        let runs = || DataExpression::binary(compare, do_loop.lower.clone(), do_loop.upper.clone());
+        let (body, after) = (self.condition_before(do_loop.body), self.condition_before(do_loop.after));
         if rounds.reads {
-            let first = body.with_value(of.variable, &of.lower);
-            return guarded(|| runs().not(), &first).and(guarded(runs, &after.with_value(of.variable, &of.lower)));
+            let first = body.with_value(do_loop.variable, &do_loop.lower);
+            return guarded(|| runs().not(), &first)
+                .and(guarded(runs, &after.with_value(do_loop.variable, &do_loop.lower)));
         }
-        let is_changed = |it: DataVariableId| rounds.changed.contains(&it);
+        let is_changed = |variable: DataVariableId| rounds.changed.contains(&variable);
         let after = if rounds.may_be_left {
             DataExpression::logical(true)
         } else {
-            after.without(&|it| is_changed(it) || it == of.variable)
+            after.without(&|variable| is_changed(variable) || variable == do_loop.variable)
         };
-        let body = body.without(&|it| is_changed(it) && it != of.variable);
-        let body = if rounds.may_be_left || is_changed(of.variable) || !body.mentions(&is_own) {
-            guarded(|| runs().not(), &body.with_value(of.variable, &of.lower))
+        let body = body.without(&|variable| is_changed(variable) && variable != do_loop.variable);
+        let body = if rounds.may_be_left || is_changed(do_loop.variable) || !body.mentions(&is_loop_variable) {
+            guarded(|| runs().not(), &body.with_value(do_loop.variable, &do_loop.lower))
         } else {
-            every(of, step, body)
+            every(do_loop, step, body)
         };
         body.and(after)
     }
 
     /// Returns the condition that must hold at the end of an iteration of a loop that reads input.
     fn next_round(&self, head: CodeNodeId) -> DataExpression {
-        let NodeKind::Do(of) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
+        let NodeKind::Do(do_loop) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
         let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);
-        let (Some(Rounds { changed, .. }), Some(step)) = (rounds, of.step) else {
+        let (Some(Rounds { changed, .. }), Some(step)) = (rounds, do_loop.step) else {
             return DataExpression::logical(true);
         };
-        let is_fixed = !of.upper.mentions(&|it| changed.contains(&it) || it == of.variable);
-        if !is_fixed || changed.contains(&of.variable) {
+        let is_fixed = !do_loop.upper.mentions(&|variable| changed.contains(&variable) || variable == do_loop.variable);
+        if !is_fixed || changed.contains(&do_loop.variable) {
             return DataExpression::logical(true);
         }
         let next = DataExpression::binary(
             DataOperator::Add,
-            DataExpression::Variable(of.variable),
+            DataExpression::Variable(do_loop.variable),
             DataExpression::integer(step),
         );
         let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
-        let runs = || DataExpression::binary(compare, next.clone(), of.upper.clone());
+        let runs = || DataExpression::binary(compare, next.clone(), do_loop.upper.clone());
         let (body, after) = (
-            self.condition_before(of.body).with_value(of.variable, &next),
-            self.condition_before(of.after).with_value(of.variable, &next),
+            self.condition_before(do_loop.body).with_value(do_loop.variable, &next),
+            self.condition_before(do_loop.after).with_value(do_loop.variable, &next),
         );
         guarded(|| runs().not(), &body).and(guarded(runs, &after))
     }
@@ -443,15 +460,15 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         self.kept.remove(&node);
         let defined = defined_variables(read);
         let is_caught = read.end.is_some() || read.error.is_some();
-        let mut passed = DataExpression::logical(true);
+        let mut precondition = DataExpression::logical(true);
         for condition in self.condition_before(read.next).as_ref().clone().conjuncts() {
-            if !is_caught && !condition.mentions(&|it| defined.contains(&it)) {
-                passed = passed.and(condition);
+            if !is_caught && !condition.mentions(&|variable| defined.contains(&variable)) {
+                precondition = precondition.and(condition);
             } else {
                 self.kept.entry(node).or_default().push(condition);
             }
         }
-        passed
+        precondition
     }
 }
 
@@ -464,11 +481,11 @@ fn always_holds(condition: &DataExpression) -> bool {
 
 /// Counts the variables in a condition.
 fn variable_count(condition: &DataExpression) -> usize {
-    let mut found = FxHashSet::default();
+    let mut variables = FxHashSet::default();
     condition.variables(&mut |variable| {
-        found.insert(variable);
+        variables.insert(variable);
     });
-    found.len()
+    variables.len()
 }
 
 /// Builds `guard .or. condition`, distributing the guard over the conjuncts of the condition.
@@ -481,18 +498,18 @@ fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -
         return guard;
     }
     let parts = condition.clone().conjuncts().into_iter();
-    parts.fold(DataExpression::logical(true), |all, part| all.and(guard.clone().or(part)))
+    parts.fold(DataExpression::logical(true), |conjunction, part| conjunction.and(guard.clone().or(part)))
 }
 
 /// Builds the condition that `condition` holds for every value of a loop variable. Each conjunct is quantified
 /// separately.
-fn every(of: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
+fn every(do_loop: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
     let parts = condition.conjuncts().into_iter();
-    parts.fold(DataExpression::logical(true), |all, condition| {
-        all.and(DataExpression::All {
-            variable: of.variable,
-            lower: Box::new(of.lower.clone()),
-            upper: Box::new(of.upper.clone()),
+    parts.fold(DataExpression::logical(true), |conjunction, condition| {
+        conjunction.and(DataExpression::All {
+            variable: do_loop.variable,
+            lower: Box::new(do_loop.lower.clone()),
+            upper: Box::new(do_loop.upper.clone()),
             step,
             condition: Box::new(condition),
         })
@@ -511,7 +528,7 @@ fn known_part(condition: &DataExpression) -> Option<DataExpression> {
             step: *step,
             condition: Box::new(known_part(condition)?),
         }),
-        other => (!other.has_unknown()).then(|| other.clone()),
+        atom => (!atom.has_unknown()).then(|| atom.clone()),
     }
 }
 
@@ -523,8 +540,8 @@ fn can_be(condition: &DataExpression, truth: bool) -> bool {
         DataExpression::And(parts) => parts.iter().any(|part| can_be(part, truth)),
         DataExpression::Or(parts) if truth => parts.iter().any(|part| can_be(part, truth)),
         DataExpression::Or(parts) => parts.iter().all(|part| can_be(part, truth)),
-        DataExpression::Not(of) => can_be(of, !truth),
+        DataExpression::Not(operand) => can_be(operand, !truth),
         DataExpression::All { condition, .. } => can_be(condition, truth),
-        other => !other.has_unknown(),
+        atom => !atom.has_unknown(),
     }
 }

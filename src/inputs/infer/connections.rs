@@ -46,10 +46,10 @@ impl FileNames {
     /// Collects the file names of a program.
     pub(super) fn new(program: &InlinedProgram) -> Self {
         let mut names = FileNames::default();
-        for (node, of) in program.nodes.iter().enumerate() {
-            let NodeKind::Open(open) = &of.kind else { continue };
+        for (node, code_node) in program.nodes.iter().enumerate() {
+            let NodeKind::Open(open) = &code_node.kind else { continue };
             let Some(file) = open.file.as_ref().filter(|file| !file.has_unknown()) else { continue };
-            let index = names.of.iter().position(|known| known == file).unwrap_or_else(|| {
+            let index = names.of.iter().position(|name| name == file).unwrap_or_else(|| {
                 names.of.push(file.clone());
                 file.variables(&mut |variable| names.by_variable.entry(variable).or_default().push(names.of.len() - 1));
                 names.of.len() - 1
@@ -126,19 +126,23 @@ impl Connections {
         let mut merged = self.clone();
         if self.units != other.units {
             for &unit in other.units.keys().chain(self.units.keys().filter(|unit| !other.units.contains_key(unit))) {
-                let (known, more) = (self.sources(unit), other.sources(unit));
-                if known != more && !more.is_subset(&known) {
-                    let all = if known.is_subset(&more) { more } else { Rc::new(&*known | &*more) };
-                    Rc::make_mut(&mut merged.units).insert(unit, all);
+                let (own_sources, other_sources) = (self.sources(unit), other.sources(unit));
+                if own_sources != other_sources && !other_sources.is_subset(&own_sources) {
+                    let merged_sources = if own_sources.is_subset(&other_sources) {
+                        other_sources
+                    } else {
+                        Rc::new(&*own_sources | &*other_sources)
+                    };
+                    Rc::make_mut(&mut merged.units).insert(unit, merged_sources);
                 }
             }
         }
         if self.opened != other.opened {
             let opened = Rc::make_mut(&mut merged.opened);
-            for (name, of) in other.opened.iter() {
-                let there = opened.entry(*name).or_default();
-                there.nodes.extend(&of.nodes);
-                there.has_changed |= of.has_changed;
+            for (name, other_opens) in other.opened.iter() {
+                let merged_opens = opened.entry(*name).or_default();
+                merged_opens.nodes.extend(&other_opens.nodes);
+                merged_opens.has_changed |= other_opens.has_changed;
             }
         }
         merged

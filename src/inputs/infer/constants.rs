@@ -39,9 +39,9 @@ impl ConstantState {
     pub(super) fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
         let Some(unit) = unit else { return Some(IoUnit::STANDARD_INPUT) };
         if let DataExpression::Variable(variable) = unit
-            && let Some(&(node, of)) = self.symbols.get(variable)
+            && let Some(&(node, origin_variable)) = self.symbols.get(variable)
         {
-            return Some(IoUnit::Given(node, of));
+            return Some(IoUnit::Given(node, origin_variable));
         }
         match value(program, unit, &self.values) {
             Some(Value::Integer(unit)) => Some(IoUnit::Number(unit)),
@@ -84,14 +84,14 @@ impl ConstantState {
 
 /// Returns the entries that two maps share.
 fn common<V: Clone + PartialEq>(
-    one: &Rc<FxHashMap<DataVariableId, V>>,
-    other: &Rc<FxHashMap<DataVariableId, V>>,
+    left: &Rc<FxHashMap<DataVariableId, V>>,
+    right: &Rc<FxHashMap<DataVariableId, V>>,
 ) -> Rc<FxHashMap<DataVariableId, V>> {
-    let is_common = |(key, value): &(&DataVariableId, &V)| other.get(key) == Some(value);
-    if Rc::ptr_eq(one, other) || one.iter().all(|entry| is_common(&entry)) {
-        return Rc::clone(one);
+    let is_common = |(key, value): &(&DataVariableId, &V)| right.get(key) == Some(value);
+    if Rc::ptr_eq(left, right) || left.iter().all(|entry| is_common(&entry)) {
+        return Rc::clone(left);
     }
-    Rc::new(one.iter().filter(is_common).map(|(key, value)| (*key, value.clone())).collect())
+    Rc::new(left.iter().filter(is_common).map(|(key, value)| (*key, value.clone())).collect())
 }
 
 /// The constant propagation over a program.
@@ -112,14 +112,16 @@ impl ConstantFlow<'_> {
     /// Returns the known values and unit connections after a node.
     fn after(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
         match &self.program.nodes[node].kind {
-            NodeKind::Assign(DataExpression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
-            NodeKind::Assign(place, ..) => {
-                variable_of(place).iter().for_each(|it| state.forget(*it, self.names));
+            NodeKind::Assign(DataExpression::Variable(target), expression, _) => {
+                self.assign(node, *target, expression, &mut state)
             }
-            NodeKind::Forget(variables, _) => variables.iter().for_each(|it| state.give(node, *it, self)),
-            NodeKind::Do(of) => state.give(node, of.variable, self),
+            NodeKind::Assign(target, ..) => {
+                variable_of(target).iter().for_each(|variable| state.forget(*variable, self.names));
+            }
+            NodeKind::Forget(variables, _) => variables.iter().for_each(|variable| state.give(node, *variable, self)),
+            NodeKind::Do(do_loop) => state.give(node, do_loop.variable, self),
             NodeKind::Read(read) => {
-                defined_variables(read).into_iter().for_each(|it| state.give(node, it, self));
+                defined_variables(read).into_iter().for_each(|variable| state.give(node, variable, self));
             }
             NodeKind::Open(open) => self.open(node, open, &mut state),
             NodeKind::Position(unit, Positioning::Close, _) => {
@@ -132,15 +134,15 @@ impl ConstantFlow<'_> {
         state
     }
 
-    fn assign(&self, node: CodeNodeId, target: DataVariableId, of: &DataExpression, state: &mut ConstantState) {
+    fn assign(&self, node: CodeNodeId, target: DataVariableId, expression: &DataExpression, state: &mut ConstantState) {
         if !self.is_followed(target) {
             return state.forget(target, self.names);
         }
-        let symbol = match of {
+        let symbol = match expression {
             DataExpression::Variable(from) => state.symbols.get(from).copied(),
             _ => None,
         };
-        match (symbol, value(self.program, of, &state.values)) {
+        match (symbol, value(self.program, expression, &state.values)) {
             (Some(symbol), _) => {
                 state.forget(target, self.names);
                 Rc::make_mut(&mut state.symbols).insert(target, symbol);
@@ -162,7 +164,8 @@ impl ConstantFlow<'_> {
             None => open.unit.as_ref().and_then(|unit| state.unit(self.program, Some(unit))),
         };
         let Some(unit) = unit else { return };
-        let is_connected = state.connections.sources(unit).iter().all(|it| matches!(it, ConnectionSource::Open(_)));
+        let is_connected =
+            state.connections.sources(unit).iter().all(|source| matches!(source, ConnectionSource::Open(_)));
         if open.file.is_some() || !is_connected {
             let is_constant = value_of_name(self.program, open, state).is_some();
             state.connections.open(unit, node, is_constant, self.names);
@@ -180,32 +183,33 @@ pub(super) fn value_of_name(program: &InlinedProgram, open: &Open, state: &Const
 
 /// Computes the known values and unit connections before each node.
 pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
-    let Flow { program, order, position: place, .. } = graph;
+    let Flow { program, order, position: positions, .. } = graph;
     let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
     let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
     let mut after = before.clone();
-    let mut pending = BTreeSet::from([place[program.entry]]);
+    let mut pending = BTreeSet::from([positions[program.entry]]);
     // Work in passes: following a back edge at once would revisit all code after a loop for each iteration.
     for _ in 0..MAX_VISITS {
         let mut next_pass = BTreeSet::new();
         while let Some(index) = pending.pop_first() {
             let node = order[index];
             let from = &graph.predecessors[node];
-            let is_come_back_to = from.iter().any(|&it| place[it] >= index);
+            let is_come_back_to = from.iter().any(|&predecessor| positions[predecessor] >= index);
             let earlier = before[node].as_ref().filter(|_| is_come_back_to);
-            let mut ways = earlier.into_iter().chain(from.iter().filter_map(|&it| after[it].as_ref()));
-            let first = ways.next().cloned().unwrap_or_default();
-            let state = ways.fold(first, |state, other| state.merge(other));
+            let mut incoming_states =
+                earlier.into_iter().chain(from.iter().filter_map(|&predecessor| after[predecessor].as_ref()));
+            let first = incoming_states.next().cloned().unwrap_or_default();
+            let state = incoming_states.fold(first, |state, incoming_state| state.merge(incoming_state));
             if (from.len() > 1 || is_come_back_to) && before[node].as_ref() == Some(&state) {
                 continue;
             }
             after[node] = Some(flow.after(node, state.clone()));
             before[node] = Some(state);
             for next in successors(&program.nodes[node].kind) {
-                if place[next] > index {
-                    pending.insert(place[next])
+                if positions[next] > index {
+                    pending.insert(positions[next])
                 } else {
-                    next_pass.insert(place[next])
+                    next_pass.insert(positions[next])
                 };
             }
         }
@@ -218,40 +222,43 @@ pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<Constant
 /// and in the bounds of loops that contain READs.
 fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     let program = graph.program;
-    let mut found = vec![false; program.variables.len()];
-    let mark = |expression: &DataExpression, found: &mut Vec<bool>| {
-        expression.variables(&mut |variable| found[variable.index()] = true);
+    let mut is_relevant = vec![false; program.variables.len()];
+    let mark = |expression: &DataExpression, is_relevant: &mut Vec<bool>| {
+        expression.variables(&mut |variable| is_relevant[variable.index()] = true);
     };
     for &node in &graph.order {
         match &program.nodes[node].kind {
-            NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut found)),
-            NodeKind::Position(unit, ..) => mark(unit, &mut found),
-            NodeKind::Do(of) if with_values && graph.reads_in_rounds(node) => {
-                [&of.lower, &of.upper].into_iter().for_each(|it| mark(it, &mut found))
+            NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut is_relevant)),
+            NodeKind::Position(unit, ..) => mark(unit, &mut is_relevant),
+            NodeKind::Do(do_loop) if with_values && graph.reads_in_rounds(node) => {
+                [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))
             }
             NodeKind::Open(open) => {
-                open.unit.iter().chain(open.file.iter().filter(|_| with_values)).for_each(|it| mark(it, &mut found));
+                open.unit
+                    .iter()
+                    .chain(open.file.iter().filter(|_| with_values))
+                    .for_each(|specifier| mark(specifier, &mut is_relevant));
                 if let Some(unit) = open.new_unit {
-                    found[unit.index()] = true;
+                    is_relevant[unit.index()] = true;
                 }
             }
             _ => {}
         }
     }
     for _ in 0..8 {
-        let before = found.clone();
+        let before = is_relevant.clone();
         for node in &program.nodes {
             if let NodeKind::Assign(DataExpression::Variable(target), value, _) = &node.kind
-                && found[target.index()]
+                && is_relevant[target.index()]
             {
-                mark(value, &mut found);
+                mark(value, &mut is_relevant);
             }
         }
-        if before == found {
+        if before == is_relevant {
             break;
         }
     }
-    found
+    is_relevant
 }
 
 /// Evaluates an expression with the known values. Only the expression's own variables are copied into the evaluator,
@@ -259,34 +266,41 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
 pub(super) fn evaluated<R>(
     program: &InlinedProgram,
     expression: &DataExpression,
-    known: &ConstantValues,
-    ask: impl Fn(&DataEvaluator<'_>, &DataExpression) -> R,
+    known_values: &ConstantValues,
+    evaluate: impl Fn(&DataEvaluator<'_>, &DataExpression) -> R,
 ) -> R {
-    let mut own = Vec::new();
-    expression.variables(&mut |variable| own.push(variable));
-    let number = |variable| DataVariableId(own.iter().position(|it| *it == variable).unwrap_or_default() as u32);
-    let variables: Vec<DataVariable> = own.iter().map(|variable| program.variables[variable.index()].clone()).collect();
+    let mut used_variables = Vec::new();
+    expression.variables(&mut |variable| used_variables.push(variable));
+    let number = |variable| {
+        DataVariableId(used_variables.iter().position(|candidate| *candidate == variable).unwrap_or_default() as u32)
+    };
+    let variables: Vec<DataVariable> =
+        used_variables.iter().map(|variable| program.variables[variable.index()].clone()).collect();
     let mut cells = Store::new(&variables);
-    for &variable in &own {
+    for &variable in &used_variables {
         if let Some(cell) = cells.cell_mut(number(variable), 0) {
-            cell.value = known.get(&variable).cloned();
+            cell.value = known_values.get(&variable).cloned();
         }
     }
-    ask(
+    evaluate(
         &DataEvaluator { variables: &variables, cells: &cells, counts_broken: true, bound: None },
         &renamed_by(expression, &number),
     )
 }
 
 /// Returns the value of an expression, if it is constant.
-pub(super) fn value(program: &InlinedProgram, expression: &DataExpression, known: &ConstantValues) -> Option<Value> {
+pub(super) fn value(
+    program: &InlinedProgram,
+    expression: &DataExpression,
+    known_values: &ConstantValues,
+) -> Option<Value> {
     if let DataExpression::Constant(value) = expression {
         return Some(value.clone());
     }
     let mut is_known = true;
-    expression.variables(&mut |variable| is_known &= known.contains_key(&variable));
+    expression.variables(&mut |variable| is_known &= known_values.contains_key(&variable));
     if !is_known || expression.has_unknown() {
         return None;
     }
-    evaluated(program, expression, known, |evaluator, it| evaluator.scalar(it))
+    evaluated(program, expression, known_values, |evaluator, renamed_expression| evaluator.scalar(renamed_expression))
 }

@@ -48,7 +48,7 @@ impl DataFiles {
 
     /// Returns whether a file is a text file that is read from the start.
     pub(super) fn is_text(&self, file: usize) -> bool {
-        self.is_text.get(file).is_some_and(|it| *it)
+        self.is_text.get(file).is_some_and(|is_text| *is_text)
     }
 
     /// Returns the plan steps for an OPEN or a positioning statement, which describe its effects on the input files.
@@ -84,12 +84,12 @@ impl FileSearch<'_, '_> {
     }
 
     fn find(&self, connection: Connection) -> Option<usize> {
-        self.connections.iter().position(|it| *it == connection)
+        self.connections.iter().position(|candidate| *candidate == connection)
     }
 
     fn index(&mut self, connection: Connection) -> usize {
-        if let Some(known) = self.find(connection) {
-            return known;
+        if let Some(index) = self.find(connection) {
+            return index;
         }
         self.connections.push(connection);
         self.joined.push(self.joined.len());
@@ -98,16 +98,16 @@ impl FileSearch<'_, '_> {
 
     /// Returns the union-find representative of a connection. Connections to the same file have the same
     /// representative.
-    fn root(&self, mut of: usize) -> usize {
-        while self.joined[of] != of {
-            of = self.joined[of];
+    fn root(&self, mut connection: usize) -> usize {
+        while self.joined[connection] != connection {
+            connection = self.joined[connection];
         }
-        of
+        connection
     }
 
-    fn join(&mut self, one: usize, other: usize) {
-        let (one, other) = (self.root(one), self.root(other));
-        let (first, second) = (one.min(other), one.max(other));
+    fn join(&mut self, left: usize, right: usize) {
+        let (left_root, right_root) = (self.root(left), self.root(right));
+        let (first, second) = (left_root.min(right_root), left_root.max(right_root));
         self.joined[second] = first;
     }
 
@@ -126,13 +126,14 @@ impl FileSearch<'_, '_> {
             let Some(state) = &self.states[node] else { continue };
             let Some(unit) = state.unit(program, read.unit.as_ref()) else { continue };
             let sources = state.connections.sources(unit);
-            let opens =
-                sources.iter().filter_map(|it| if let ConnectionSource::Open(open) = it { Some(*open) } else { None });
-            let opens: Vec<usize> = opens.map(|open| self.index(Connection::Open(open))).collect();
-            let of = match (opens.first(), unit) {
+            let open_nodes = sources
+                .iter()
+                .filter_map(|source| if let ConnectionSource::Open(open) = source { Some(*open) } else { None });
+            let open_connections: Vec<usize> = open_nodes.map(|open| self.index(Connection::Open(open))).collect();
+            let connection = match (open_connections.first(), unit) {
                 // Standard input, or a file that replaces it (`prog -in file`), is the program's input either way,
                 // unless standard input is read as well.
-                (Some(&first), IoUnit::STANDARD_INPUT) if opens.len() < sources.len() => {
+                (Some(&first), IoUnit::STANDARD_INPUT) if open_connections.len() < sources.len() => {
                     let default = self.find(Connection::Default(unit));
                     if default.is_some_and(|default| self.root(default) != self.root(first)) {
                         continue;
@@ -143,8 +144,8 @@ impl FileSearch<'_, '_> {
                 (None, IoUnit::Number(_)) => self.index(Connection::Default(unit)),
                 (None, IoUnit::Given(..)) => continue,
             };
-            opens.iter().for_each(|&other| self.join(of, other));
-            self.reads.push((node, of));
+            open_connections.iter().for_each(|&open_connection| self.join(connection, open_connection));
+            self.reads.push((node, connection));
         }
     }
 
@@ -158,7 +159,7 @@ impl FileSearch<'_, '_> {
 
     /// Records that OPENs with the same unit and the same file name refer to the same file.
     fn join_named(&mut self) {
-        let mut known: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
+        let mut first_connections: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
         let program = self.flow.program;
         for &node in &self.flow.order {
             let NodeKind::Open(open) = &program.nodes[node].kind else { continue };
@@ -174,15 +175,15 @@ impl FileSearch<'_, '_> {
                 continue;
             }
             if open.file.is_none() || name.is_some() {
-                let other = *known.entry((unit, name)).or_insert(index);
-                self.join(other, index);
+                let first_connection = *first_connections.entry((unit, name)).or_insert(index);
+                self.join(first_connection, index);
                 continue;
             }
             for earlier in state.connections.earlier(node, self.names).into_iter().flatten() {
-                let NodeKind::Open(other) = &program.nodes[earlier].kind else { continue };
-                if self.unit_of_open(earlier, other) == self.unit_of_open(node, open) {
-                    let other = self.index(Connection::Open(earlier));
-                    self.join(other, index);
+                let NodeKind::Open(earlier_open) = &program.nodes[earlier].kind else { continue };
+                if self.unit_of_open(earlier, earlier_open) == self.unit_of_open(node, open) {
+                    let earlier_connection = self.index(Connection::Open(earlier));
+                    self.join(earlier_connection, index);
                 }
             }
         }
@@ -192,10 +193,10 @@ impl FileSearch<'_, '_> {
     /// Returns the files that are read.
     fn files(mut self) -> DataFiles {
         let mut files = DataFiles::default();
-        let mut of_root: BTreeMap<usize, usize> = BTreeMap::new();
-        for (node, of) in std::mem::take(&mut self.reads) {
-            let file = *of_root.entry(self.root(of)).or_insert_with(|| {
-                let unit = match self.connections[of] {
+        let mut files_by_root: BTreeMap<usize, usize> = BTreeMap::new();
+        for (node, connection) in std::mem::take(&mut self.reads) {
+            let file = *files_by_root.entry(self.root(connection)).or_insert_with(|| {
+                let unit = match self.connections[connection] {
                     Connection::Default(IoUnit::STANDARD_INPUT) => "*".to_owned(),
                     Connection::Default(IoUnit::Number(unit)) => unit.to_string(),
                     Connection::Default(IoUnit::Given(..)) | Connection::Open(_) => String::new(),
@@ -206,68 +207,69 @@ impl FileSearch<'_, '_> {
             });
             files.of_read.insert(node, file);
         }
-        let opens = self.opens();
+        let open_statements = self.opens();
         let file_of = |node: CodeNodeId| {
             let index = self.find(Connection::Open(node))?;
-            of_root.get(&self.root(index)).copied()
+            files_by_root.get(&self.root(index)).copied()
         };
         let mut names: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); files.files.len()];
-        for &(node, open) in &opens {
+        for &(node, open) in &open_statements {
             let Some((file, index)) = file_of(node).zip(self.find(Connection::Open(node))) else { continue };
-            let of = &mut files.files[file];
+            let plan_file = &mut files.files[file];
             if let Some(IoUnit::Number(unit)) = self.unit_of_open(node, open)
-                && of.unit != "*"
+                && plan_file.unit != "*"
             {
-                of.unit = unit.to_string();
+                plan_file.unit = unit.to_string();
             }
             names[file].insert(self.same_name[index]);
             let name =
                 self.states[node].as_ref().and_then(|state| constants::value_of_name(self.program(), open, state));
-            (of.name, of.expression) = match (names[file].len(), name) {
+            (plan_file.name, plan_file.expression) = match (names[file].len(), name) {
                 (1, Some(name)) => (Some(name), None),
                 (1, None) => (None, open.file_text.clone()),
                 _ => (None, None),
             };
-            of.is_scratch |= open.is_scratch;
-            of.decimal_comma |= open.decimal_comma;
-            of.blank_zero |= open.blank_zero;
+            plan_file.is_scratch |= open.is_scratch;
+            plan_file.decimal_comma |= open.decimal_comma;
+            plan_file.blank_zero |= open.blank_zero;
             files.is_text[file] &= open.is_text;
         }
-        for &(node, open) in &opens {
+        for &(node, open) in &open_statements {
             if let Some(file) = file_of(node) {
-                let step = self.opened(node, open, names[file].len() == 1, &|it| file_of(it) == Some(file));
+                let step =
+                    self.opened(node, open, names[file].len() == 1, &|open_node| file_of(open_node) == Some(file));
                 files.steps.extend(step.map(|step| (node, vec![step(file)])));
             }
         }
-        self.position(&mut files, &of_root, &file_of);
+        self.position(&mut files, &files_by_root, &file_of);
         files
     }
 
-    /// Returns the `Step` variant that describes the effect of an OPEN on its file, if the OPEN has an effect. `is_one`
+    /// Returns the `Step` variant that describes the effect of an OPEN on its file, if the OPEN has an effect. `has_one_name`
     /// is true if all OPENs of the file use the same file name.
     fn opened(
         &self,
         node: CodeNodeId,
         open: &Open,
-        is_one: bool,
-        is_same: &dyn Fn(CodeNodeId) -> bool,
+        has_one_name: bool,
+        opens_same_file: &dyn Fn(CodeNodeId) -> bool,
     ) -> Option<fn(usize) -> Step> {
         let state = self.states[node].as_ref()?;
         let unit = self.unit_of_open(node, open)?;
         let before = state.connections.sources(unit);
-        let is_still = |it: &ConnectionSource| matches!(it, ConnectionSource::Open(other) if is_same(*other));
+        let is_still = |source: &ConnectionSource| matches!(source, ConnectionSource::Open(earlier_open) if opens_same_file(*earlier_open));
         let is_constant = open.file.is_none() || constants::value_of_name(self.program(), open, state).is_some();
         let is_known = is_constant || state.connections.earlier(node, self.names).is_some();
-        if open.file.is_none() && before.iter().all(|it| matches!(it, ConnectionSource::Open(_))) {
+        if open.file.is_none() && before.iter().all(|source| matches!(source, ConnectionSource::Open(_))) {
             return None;
         }
-        if !is_one || !is_known {
+        if !has_one_name || !is_known {
             return Some(Step::Reopen);
         }
         if before.iter().any(is_still) {
             // Reopening a file that is still connected does not change its position.
-            let is_sure = before.iter().all(|it| is_still(it) || *it == ConnectionSource::Never);
-            return if is_sure { None } else { Some(Step::Move) };
+            let is_certain = before.iter().all(|source| is_still(source) || *source == ConnectionSource::Never);
+            return if is_certain { None } else { Some(Step::Move) };
         }
         Some(Step::Rewind)
     }
@@ -276,7 +278,7 @@ impl FileSearch<'_, '_> {
     fn position(
         &self,
         files: &mut DataFiles,
-        of_root: &BTreeMap<usize, usize>,
+        files_by_root: &BTreeMap<usize, usize>,
         file_of: &dyn Fn(CodeNodeId) -> Option<usize>,
     ) {
         for &node in &self.flow.order {
@@ -289,21 +291,21 @@ impl FileSearch<'_, '_> {
                 continue;
             };
             let sources = state.connections.sources(unit);
-            let found = sources.iter().filter_map(|&source| match source {
+            let affected_files = sources.iter().filter_map(|&source| match source {
                 ConnectionSource::Open(open) => file_of(open),
                 ConnectionSource::Never | ConnectionSource::Closed => {
                     let index = self.find(Connection::Default(unit))?;
-                    of_root.get(&self.root(index)).copied()
+                    files_by_root.get(&self.root(index)).copied()
                 }
             });
-            let found: BTreeSet<usize> = found.collect();
+            let affected_files: BTreeSet<usize> = affected_files.collect();
             let step = match positioning {
                 Positioning::Close => continue,
-                Positioning::Rewind if found.len() == 1 => Step::Rewind,
-                Positioning::Back if found.len() == 1 => Step::Back,
+                Positioning::Rewind if affected_files.len() == 1 => Step::Rewind,
+                Positioning::Back if affected_files.len() == 1 => Step::Back,
                 Positioning::Rewind | Positioning::Back | Positioning::Unknown => Step::Move,
             };
-            files.steps.insert(node, found.into_iter().map(step).collect());
+            files.steps.insert(node, affected_files.into_iter().map(step).collect());
         }
     }
 }

@@ -19,53 +19,59 @@ const MAX_REPEATED: usize = 48;
 impl Structure<'_, '_> {
     /// Returns the nodes that both paths after a branch reach before `join`. Returns `None` if there are no such nodes,
     /// or if the reading plan will repeat them on both paths.
-    pub(super) fn common(&self, node: CodeNodeId, ways: [CodeNodeId; 2], join: Option<CodeNodeId>) -> Option<Common> {
-        if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
+    pub(super) fn common(
+        &self,
+        node: CodeNodeId,
+        branches: [CodeNodeId; 2],
+        join: Option<CodeNodeId>,
+    ) -> Option<Common> {
+        if branches.iter().any(|&branch| Some(branch) == join || self.is_terminal[branch]) {
             return None;
         }
-        let [first, second] = ways.map(|way| self.reached(way, join));
+        let [first, second] = branches.map(|branch| self.reached(branch, join));
         let common: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
         if !self.flow.has_reads(&common) {
             let is_tangle =
                 common.len() > MAX_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
             return is_tangle.then(|| Common::Tangle(&first | &second));
         }
-        let before: FxHashSet<CodeNodeId> = first.union(&second).filter(|it| !common.contains(it)).copied().collect();
+        let before: FxHashSet<CodeNodeId> =
+            first.union(&second).filter(|candidate| !common.contains(candidate)).copied().collect();
         let enters = |from: &CodeNodeId| successors(&self.program.nodes[*from].kind).into_iter();
-        let mut entries: Vec<CodeNodeId> = ways.into_iter().filter(|it| common.contains(it)).collect();
-        entries.extend(before.iter().flat_map(enters).filter(|it| common.contains(it)));
-        let at = *entries.first()?;
-        if entries.iter().any(|&other| other != at) || before.contains(&node) || common.contains(&node) {
+        let mut entries: Vec<CodeNodeId> = branches.into_iter().filter(|branch| common.contains(branch)).collect();
+        entries.extend(before.iter().flat_map(enters).filter(|successor| common.contains(successor)));
+        let merge_node = *entries.first()?;
+        if entries.iter().any(|&entry| entry != merge_node) || before.contains(&node) || common.contains(&node) {
             return None;
         }
-        let is_join = |it: CodeNodeId| {
-            let to = self.through(it, join);
+        let is_join = |successor: CodeNodeId| {
+            let to = self.through(successor, join);
             Some(to) == join && self.jump(to).is_none()
         };
-        let is_passed = before.iter().flat_map(enters).chain(ways).any(is_join);
-        Some(Common::Merge(MergePoint { at, before, downstream: common, is_passed }))
+        let is_passed = before.iter().flat_map(enters).chain(branches).any(is_join);
+        Some(Common::Merge(MergePoint { at: merge_node, before, downstream: common, is_passed }))
     }
 
     /// Returns the nodes that are reachable from `from` without passing `join`, the end of the input, or the head or
     /// exit of an enclosing loop.
     pub(super) fn reached(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
-        let mut found = FxHashSet::default();
+        let mut reachable = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
-            if found.contains(&node) {
+            if reachable.contains(&node) {
                 continue;
             }
             let to = self.through(node, join);
             let is_outside = Some(to) == join || self.is_terminal[node] || self.is_around(to);
             if !is_outside {
-                let mut at = node;
-                while found.insert(at) && at != to {
-                    at = successors(&self.program.nodes[at].kind)[0];
+                let mut current_node = node;
+                while reachable.insert(current_node) && current_node != to {
+                    current_node = successors(&self.program.nodes[current_node].kind)[0];
                 }
                 pending.extend(successors(&self.program.nodes[to].kind));
             }
         }
-        found
+        reachable
     }
 
     /// Returns the first node from `from` onward that has an effect. The search stops early at `join` or at an
@@ -84,42 +90,42 @@ impl Structure<'_, '_> {
 
     /// Returns whether a node is the head or the exit target of an enclosing loop.
     pub(super) fn is_around(&self, node: CodeNodeId) -> bool {
-        self.around.iter().any(|around| around.after == Some(node) || around.head == Some(node))
+        self.around.iter().any(|enclosure| enclosure.after == Some(node) || enclosure.head == Some(node))
     }
 
     /// Returns whether a path from `from` may fail before it reaches a READ, `next`, or a node that is reachable from
     /// `next`.
     pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
         // Usually the paths join at once.
-        [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.downstream(next, most)))
+        [NEAR, usize::MAX].into_iter().all(|max_steps| self.fails_outside(from, &self.downstream(next, max_steps)))
     }
 
     /// Returns whether a path from a node fails without passing a READ or one of the given nodes.
     fn fails_outside(&self, from: CodeNodeId, downstream: &FixedBitSet) -> bool {
-        let mut met = FxHashSet::default();
+        let mut visited = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
             let kind = &self.program.nodes[node].kind;
             if matches!(kind, NodeKind::Fail(_)) {
                 return true;
             }
-            if !downstream.contains(node) && met.insert(node) && !matches!(kind, NodeKind::Read(_)) {
+            if !downstream.contains(node) && visited.insert(node) && !matches!(kind, NodeKind::Read(_)) {
                 pending.extend(successors(kind));
             }
         }
         false
     }
 
-    /// Returns `from` and the nodes that are reachable from it in at most `most` steps.
-    fn downstream(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
-        let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
+    /// Returns `from` and the nodes that are reachable from it in at most `max_steps` steps.
+    fn downstream(&self, from: CodeNodeId, max_steps: usize) -> FixedBitSet {
+        let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
         let mut pending = VecDeque::from([from]);
-        for _ in 0..most {
+        for _ in 0..max_steps {
             let Some(node) = pending.pop_front() else { break };
-            if !found.put(node) {
+            if !reachable.put(node) {
                 pending.extend(successors(&self.program.nodes[node].kind));
             }
         }
-        found
+        reachable
     }
 }

@@ -18,19 +18,20 @@ impl Structure<'_, '_> {
         let nodes = Rc::clone(&self.loops[&head]);
         let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
         let after = match &self.program.nodes[head].kind {
-            NodeKind::Do(of) if !self.is_dead(of.after) => Some(of.after),
+            NodeKind::Do(do_loop) if !self.is_dead(do_loop.after) => Some(do_loop.after),
             _ if self.flow.has_reads(&nodes) => join,
             _ => exits.iter().copied().max_by_key(|&exit| !self.is_terminal[exit]),
         };
-        let is_inside =
-            |node: CodeNodeId| self.around.last().is_none_or(|it| it.nodes.contains(&node) || it.join == node);
+        let is_inside = |node: CodeNodeId| {
+            self.around.last().is_none_or(|enclosure| enclosure.nodes.contains(&node) || enclosure.join == node)
+        };
         match after.zip(join) {
             // Some exits skip the code after the loop, as in a search. The loop and that code form a block that these
             // exits leave.
             Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
                 let downstream = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
                 let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(downstream.chain(nodes.iter().copied()).collect());
-                let mut of = Vec::new();
+                let mut block_steps = Vec::new();
                 self.around.push(Enclosure {
                     nodes: nodes.clone(),
                     join,
@@ -38,10 +39,10 @@ impl Structure<'_, '_> {
                     after: Some(join),
                     is_level: true,
                 });
-                self.rounds(head, Some(after), &mut of);
-                of.extend(self.sequence(after, Some(join)));
+                self.rounds(head, Some(after), &mut block_steps);
+                block_steps.extend(self.sequence(after, Some(join)));
                 self.around.pop();
-                steps.push(if is_silent(&of, 1) { self.forgotten(&nodes) } else { Step::Block(of) });
+                steps.push(if is_silent(&block_steps, 1) { self.forgotten(&nodes) } else { Step::Block(block_steps) });
                 Some(join)
             }
             _ => {
@@ -60,10 +61,11 @@ impl Structure<'_, '_> {
     /// Returns the node at which the exits of a loop join.
     fn join_of_exits(&self, head: CodeNodeId) -> Option<CodeNodeId> {
         let mut downstream = self.postdominators.dominators(head).into_iter().flatten();
-        let join = downstream.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
+        let join =
+            downstream.find(|node| !self.loops[&head].contains(node)).filter(|&node| node < self.program.nodes.len());
         match self.around.last() {
             // The loop exits to the continuation of the enclosing block.
-            Some(around) if around.head.is_none() => Some(around.confined(join)),
+            Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined(join)),
             _ => join,
         }
     }
@@ -79,12 +81,12 @@ impl Structure<'_, '_> {
         }
         self.around.push(Enclosure { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
         let repeat = match &self.program.nodes[head].kind {
-            NodeKind::Do(of) => {
-                let body = self.sequence(of.body, Some(head));
-                let count = of.step.map(|step| Count {
-                    variable: of.variable,
-                    lower: self.known(head, &of.lower),
-                    upper: self.known(head, &of.upper),
+            NodeKind::Do(do_loop) => {
+                let body = self.sequence(do_loop.body, Some(head));
+                let count = do_loop.step.map(|step| Count {
+                    variable: do_loop.variable,
+                    lower: self.known(head, &do_loop.lower),
+                    upper: self.known(head, &do_loop.upper),
                     step,
                 });
                 match count {
@@ -94,11 +96,11 @@ impl Structure<'_, '_> {
                 }
             }
             _ => {
-                let mut of = Vec::new();
-                if let Some(next) = self.step(head, &mut of) {
-                    of.extend(self.sequence(next, Some(head)));
+                let mut body = Vec::new();
+                if let Some(next) = self.step(head, &mut body) {
+                    body.extend(self.sequence(next, Some(head)));
                 }
-                Step::Repeat(Repeat { count: None, of })
+                Step::Repeat(Repeat { count: None, of: body })
             }
         };
         self.around.pop();
@@ -122,23 +124,24 @@ impl Structure<'_, '_> {
     }
 
     /// Replaces an expression by its value, if the expression is constant just before `node`.
-    fn known(&self, node: CodeNodeId, of: &DataExpression) -> DataExpression {
-        let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
+    fn known(&self, node: CodeNodeId, expression: &DataExpression) -> DataExpression {
+        let value =
+            self.states[node].as_ref().and_then(|state| constants::value(self.program, expression, &state.values));
         match value {
             Some(value @ Value::Integer(_)) => DataExpression::Constant(value),
-            _ => of.clone(),
+            _ => expression.clone(),
         }
     }
 }
 
-/// Returns whether plan steps have no effect other than to change variables and to jump out of at most `around`
+/// Returns whether plan steps have no effect other than to change variables and to jump out of at most `depth`
 /// enclosing loops and blocks.
-fn is_silent(steps: &[Step], around: usize) -> bool {
+fn is_silent(steps: &[Step], depth: usize) -> bool {
     steps.iter().all(|step| match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,
-        Step::Either(branches) => branches.iter().all(|branch| is_silent(&branch.of, around)),
-        Step::Repeat(Repeat { of, .. }) | Step::Block(of) => is_silent(of, around + 1),
-        Step::Exit(_, level) | Step::Cycle(_, level) => (1..=around).contains(level),
+        Step::Either(branches) => branches.iter().all(|branch| is_silent(&branch.of, depth)),
+        Step::Repeat(Repeat { of: body, .. }) | Step::Block(body) => is_silent(body, depth + 1),
+        Step::Exit(_, level) | Step::Cycle(_, level) => (1..=depth).contains(level),
         Step::Read(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => false,
     })
 }

@@ -28,16 +28,16 @@ impl Structure<'_, '_> {
         // A condition for the case in which the branch to the READ is not taken is not worth reporting here.
         let defined = defined_variables(read);
         let is_tested = |part: &DataExpression| {
-            self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|it| defined.contains(&it))
+            self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|variable| defined.contains(&variable))
         };
         let needs = needs
             .iter()
-            .filter(|need| !matches!(&need.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
-            .map(|need| PlanNeed {
-                text: text(&need.condition, &self.program.variables, false),
-                condition: need.condition.clone(),
-                failure: FailurePoint { at: plan_site(need.site), message: need.message.clone() },
-                is_approximate: need.is_approximate,
+            .filter(|requirement| !matches!(&requirement.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
+            .map(|requirement| PlanNeed {
+                text: text(&requirement.condition, &self.program.variables, false),
+                condition: requirement.condition.clone(),
+                failure: FailurePoint { at: plan_site(requirement.site), message: requirement.message.clone() },
+                is_approximate: requirement.is_approximate,
             });
         let items = read.items.iter().map(plan_item).collect();
         let mut step = ReadStep {
@@ -51,8 +51,8 @@ impl Structure<'_, '_> {
             error,
             then: Vec::new(),
         };
-        let comes_back = |caught: &Option<Caught>| match caught {
-            Some(caught) => caught.steps().is_some_and(|steps| !steps.last().is_some_and(Step::is_jump)),
+        let comes_back = |handler: &Option<Caught>| match handler {
+            Some(handler) => handler.steps().is_some_and(|steps| !steps.last().is_some_and(Step::is_jump)),
             None => false,
         };
         if !comes_back(&step.end) && !comes_back(&step.error) {
@@ -67,9 +67,9 @@ impl Structure<'_, '_> {
     /// Returns a `Step::Lost`, after which the input is unknown. If the node leads only to unmodelled code, the step
     /// has the location of that code.
     pub(super) fn lost(&self, mut node: CodeNodeId) -> Step {
-        let leads_there = |next: &CodeNodeId| !self.flow.is_end[*next];
+        let leads_to_unmodelled_code = |next: &CodeNodeId| !self.flow.is_end[*next];
         while self.is_terminal[node]
-            && let Some(next) = successors(&self.program.nodes[node].kind).into_iter().find(leads_there)
+            && let Some(next) = successors(&self.program.nodes[node].kind).into_iter().find(leads_to_unmodelled_code)
         {
             node = next;
         }
@@ -120,7 +120,7 @@ impl Structure<'_, '_> {
     fn form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {
         match &read.form {
             ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
-            ReadForm::Other(why) => PlannedForm::Other((*why).to_owned()),
+            ReadForm::Other(reason) => PlannedForm::Other((*reason).to_owned()),
             _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
             ReadForm::List => PlannedForm::List,
             ReadForm::Formatted(format) if FormatSpecification::parse(format).is_none() => {
@@ -128,10 +128,10 @@ impl Structure<'_, '_> {
             }
             ReadForm::Formatted(format) => PlannedForm::Format(format.clone()),
             ReadForm::Namelist(group, variables) => {
-                let variables = variables.iter().map(|it| PlanGroupVariable {
-                    name: it.name.clone(),
-                    variable: it.variable,
-                    dimensions: it.dimensions.clone(),
+                let variables = variables.iter().map(|member| PlanGroupVariable {
+                    name: member.name.clone(),
+                    variable: member.variable,
+                    dimensions: member.dimensions.clone(),
                 });
                 PlannedForm::Namelist(group.clone(), variables.collect())
             }
@@ -145,10 +145,10 @@ fn plan_site(site: CodeLine) -> PlanSite {
 
 fn plan_item(item: &InputItem) -> PlanItem {
     match item {
-        InputItem::Reference(place, of) => PlanItem::Value(place.clone(), *of),
+        InputItem::Reference(reference, data_type) => PlanItem::Value(reference.clone(), *data_type),
         InputItem::Loop { variable, lower, upper, step, items } => {
             PlanItem::Loop(*variable, lower.clone(), upper.clone(), step.clone(), items.iter().map(plan_item).collect())
         }
-        InputItem::Unknown(written) => PlanItem::Unknown(written.clone()),
+        InputItem::Unknown(text) => PlanItem::Unknown(text.clone()),
     }
 }

@@ -18,9 +18,9 @@ const MAX_VISITED: usize = 2_000;
 pub(crate) fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
-        let ways = [read.end, read.error].map(|way| certain_failure(program, way?).or(way));
+        let handlers = [read.end, read.error].map(|handler| certain_failure(program, handler?).or(handler));
         if let NodeKind::Read(read) = &mut program.nodes[node].kind {
-            [read.end, read.error] = ways;
+            [read.end, read.error] = handlers;
         }
     }
     for node in 0..program.nodes.len() {
@@ -46,28 +46,28 @@ fn threaded(
     variable: DataVariableId,
     value: &Value,
 ) -> Option<CodeNodeId> {
-    let mut known: ConstantValues = std::iter::once((variable, value.clone())).collect();
+    let mut known_values: ConstantValues = std::iter::once((variable, value.clone())).collect();
     let mut between = Vec::new();
     let mut node = from;
     let mut target = None;
     for _ in 0..2 * MAX_COPIED {
         match &program.nodes[node].kind {
             NodeKind::Pass(next) => node = *next,
-            NodeKind::Branch(condition, then, otherwise) => {
-                match decided(program, condition, &known) {
-                    Some(is_true) => node = if is_true { *then } else { *otherwise },
+            NodeKind::Branch(condition, then_node, else_node) => {
+                match decided(program, condition, &known_values) {
+                    Some(is_true) => node = if is_true { *then_node } else { *else_node },
                     None => break,
                 }
                 target = Some((node, between.len()));
             }
             NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) => {
-                execute(program, node, &mut known);
+                execute(program, node, &mut known_values);
                 between.push(node);
                 node = *next;
             }
             _ => break,
         }
-        if known.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
+        if known_values.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
             break;
         }
     }
@@ -84,55 +84,57 @@ fn threaded(
 }
 
 /// Evaluates a condition that depends only on known variables.
-fn decided(program: &InlinedProgram, condition: &DataExpression, known: &ConstantValues) -> Option<bool> {
-    if !condition.mentions(&|variable| known.contains_key(&variable)) {
+fn decided(program: &InlinedProgram, condition: &DataExpression, known_values: &ConstantValues) -> Option<bool> {
+    if !condition.mentions(&|variable| known_values.contains_key(&variable)) {
         return None;
     }
-    evaluated(program, condition, known, |evaluator, it| evaluator.truth(it))
+    evaluated(program, condition, known_values, |evaluator, renamed_condition| evaluator.truth(renamed_condition))
 }
 
 /// Applies the effect of a node to the known values.
-fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValues) {
+fn execute(program: &InlinedProgram, node: CodeNodeId, known_values: &mut ConstantValues) {
     let kind = &program.nodes[node].kind;
-    let given = match kind {
+    let new_binding = match kind {
         NodeKind::Assign(DataExpression::Variable(variable), assigned, _)
             if holds_default_integers(program, *variable) =>
         {
-            value(program, assigned, known).filter(|it| matches!(it, Value::Integer(_))).map(|value| (*variable, value))
+            value(program, assigned, known_values)
+                .filter(|constant| matches!(constant, Value::Integer(_)))
+                .map(|value| (*variable, value))
         }
         _ => None,
     };
     let changed = changed_variables(kind);
-    known.retain(|variable, _| !changed.contains(variable));
-    known.extend(given);
+    known_values.retain(|variable, _| !changed.contains(variable));
+    known_values.extend(new_binding);
 }
 
 /// Returns the failure to which an IOSTAT value leads, if all paths from the node that sets the value fail. The test
 /// may come long after the READ, for example where the MPI process that reads rejoins the other processes.
 fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNodeId> {
-    let mut met: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
+    let mut visited: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
     // Each entry also records whether the last branch on its path was decided.
     let mut pending = vec![(from, ConstantValues::default(), false)];
-    let mut found = None;
+    let mut failure = None;
     for _ in 0..MAX_VISITED {
-        let Some((node, mut known, is_decided)) = pending.pop() else { return found };
-        if let Some(before) = met.get(&node) {
-            known.retain(|variable, value| before.get(variable) == Some(value));
-            if known.len() == before.len() {
+        let Some((node, mut known_values, is_decided)) = pending.pop() else { return failure };
+        if let Some(before) = visited.get(&node) {
+            known_values.retain(|variable, value| before.get(variable) == Some(value));
+            if known_values.len() == before.len() {
                 continue;
             }
         }
-        met.insert(node, known.clone());
-        execute(program, node, &mut known);
+        visited.insert(node, known_values.clone());
+        execute(program, node, &mut known_values);
         match &program.nodes[node].kind {
-            NodeKind::Fail(_) => found = found.or(is_decided.then_some(node)),
-            NodeKind::Read(_) if known.is_empty() => return None,
+            NodeKind::Fail(_) => failure = failure.or(is_decided.then_some(node)),
+            NodeKind::Read(_) if known_values.is_empty() => return None,
             NodeKind::Stop | NodeKind::Lost => return None,
-            NodeKind::Branch(condition, then, otherwise) => match decided(program, condition, &known) {
-                Some(is_true) => pending.push((if is_true { *then } else { *otherwise }, known, true)),
-                None => pending.extend([(*then, known.clone(), false), (*otherwise, known, false)]),
+            NodeKind::Branch(condition, then_node, else_node) => match decided(program, condition, &known_values) {
+                Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known_values, true)),
+                None => pending.extend([(*then_node, known_values.clone(), false), (*else_node, known_values, false)]),
             },
-            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known.clone(), is_decided))),
+            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known_values.clone(), is_decided))),
         }
     }
     None
@@ -140,6 +142,8 @@ fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNod
 
 /// Returns whether a variable is a scalar that can hold every default integer.
 fn holds_default_integers(program: &InlinedProgram, variable: DataVariableId) -> bool {
-    let of = &program.variables[variable.index()];
-    of.bounds.is_empty() && !of.is_opaque && matches!(of.data_type, Some(DataType::Integer(4 | 8)))
+    let declaration = &program.variables[variable.index()];
+    declaration.bounds.is_empty()
+        && !declaration.is_opaque
+        && matches!(declaration.data_type, Some(DataType::Integer(4 | 8)))
 }

@@ -42,7 +42,7 @@ impl Enclosure {
     /// Returns `join` if that node is inside this loop or block, and otherwise the node at which the exits of the loop
     /// or block join.
     pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
-        join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
+        join.filter(|node| self.nodes.contains(node)).unwrap_or(self.join)
     }
 }
 
@@ -109,7 +109,7 @@ fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
         }
     });
     order.extend((0..files.len()).filter(|file| !order.contains(file)).collect::<Vec<_>>());
-    each_file(steps, &mut |file, _| *file = order.iter().position(|it| it == file).unwrap_or(*file));
+    each_file(steps, &mut |file, _| *file = order.iter().position(|candidate| candidate == file).unwrap_or(*file));
     order.into_iter().map(|file| files[file].clone()).collect()
 }
 
@@ -174,9 +174,9 @@ fn postdominators(
 /// Returns the nodes of each loop, keyed by its head.
 fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
     let nodes = &flow.program.nodes;
-    let found =
+    let natural_loops =
         NaturalLoops::new(nodes.len(), flow.program.entry, &|node| Vec::from_iter(successors(&nodes[node].kind)));
-    found.loops.into_iter().map(|nodes| (nodes[0], nodes.into_iter().collect())).collect()
+    natural_loops.loops.into_iter().map(|nodes| (nodes[0], nodes.into_iter().collect())).collect()
 }
 
 pub(super) struct Structure<'s, 'p> {
@@ -203,11 +203,14 @@ impl Structure<'_, '_> {
 
     /// Returns the node at which the paths after a node join, if that is before the end of the enclosing loop.
     pub(super) fn join(&self, node: CodeNodeId) -> Option<CodeNodeId> {
-        let join = self.postdominators.immediate_dominator(node).filter(|&it| it < self.program.nodes.len());
+        let join = self
+            .postdominators
+            .immediate_dominator(node)
+            .filter(|&postdominator| postdominator < self.program.nodes.len());
         match self.around.last() {
             // Code after a loop that is never left does not end the paths before it.
-            Some(around) if around.head.is_none() => Some(around.confined(join)),
-            Some(around) => join.map(|join| around.confined(Some(join))),
+            Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined(join)),
+            Some(enclosure) => join.map(|join| enclosure.confined(Some(join))),
             None => join,
         }
     }
@@ -215,27 +218,27 @@ impl Structure<'_, '_> {
     /// Returns the `Exit` or `Cycle` step for a jump to `node`, if `node` is the exit target or the head of an
     /// enclosing loop or block.
     pub(super) fn jump(&self, node: CodeNodeId) -> Option<Step> {
-        let always = DataExpression::logical(true);
+        let true_condition = DataExpression::logical(true);
         let mut level = 0;
-        for around in self.around.iter().rev() {
-            level += usize::from(around.is_level);
-            if around.after == Some(node) {
-                return Some(Step::Exit(always, level));
+        for enclosure in self.around.iter().rev() {
+            level += usize::from(enclosure.is_level);
+            if enclosure.after == Some(node) {
+                return Some(Step::Exit(true_condition, level));
             }
-            if around.head == Some(node) {
-                return Some(Step::Cycle(always, level));
+            if enclosure.head == Some(node) {
+                return Some(Step::Cycle(true_condition, level));
             }
         }
         None
     }
 
-    /// Builds the plan steps for the nodes from `from` up to `until`.
-    pub(super) fn sequence(&mut self, from: CodeNodeId, until: Option<CodeNodeId>) -> Vec<Step> {
+    /// Builds the plan steps for the nodes from `from` up to `end_node`.
+    pub(super) fn sequence(&mut self, from: CodeNodeId, end_node: Option<CodeNodeId>) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut node = from;
         loop {
             self.count += 1;
-            if Some(node) == until {
+            if Some(node) == end_node {
                 return steps;
             }
             if limits::exceeds!(self.count, MAX_STEPS) || self.is_dead(node) {
@@ -271,8 +274,8 @@ impl Structure<'_, '_> {
         let program = self.program;
         match &program.nodes[node].kind {
             NodeKind::Pass(next) | NodeKind::Again(next) => return Some(*next),
-            NodeKind::Assign(place, value, next) => {
-                steps.push(Step::Set(place.clone(), value.clone()));
+            NodeKind::Assign(target, value, next) => {
+                steps.push(Step::Set(target.clone(), value.clone()));
                 return Some(*next);
             }
             NodeKind::Allocate(variable, bounds, next) => {
@@ -283,13 +286,13 @@ impl Structure<'_, '_> {
                 steps.push(Step::Forget(variables.clone()));
                 return Some(*next);
             }
-            NodeKind::Branch(condition, then, otherwise) => {
-                return self.branch(node, condition, *then, *otherwise, steps);
+            NodeKind::Branch(condition, then_node, else_node) => {
+                return self.branch(node, condition, *then_node, *else_node, steps);
             }
-            NodeKind::Do(of) => {
+            NodeKind::Do(do_loop) => {
                 // No iteration of the loop completes.
-                steps.push(Step::Forget(vec![of.variable]));
-                return self.branch(node, &DataExpression::Unknown, of.body, of.after, steps);
+                steps.push(Step::Forget(vec![do_loop.variable]));
+                return self.branch(node, &DataExpression::Unknown, do_loop.body, do_loop.after, steps);
             }
             NodeKind::Read(read) => return self.read(node, read, steps),
             NodeKind::Open(open) => {
@@ -313,29 +316,29 @@ impl Structure<'_, '_> {
         &mut self,
         node: CodeNodeId,
         condition: &DataExpression,
-        then: CodeNodeId,
-        otherwise: CodeNodeId,
+        then_node: CodeNodeId,
+        else_node: CodeNodeId,
         steps: &mut Vec<Step>,
     ) -> Option<CodeNodeId> {
-        if self.is_dead(then) {
-            return Some(otherwise);
+        if self.is_dead(then_node) {
+            return Some(else_node);
         }
-        if self.is_dead(otherwise) || then == otherwise {
-            return Some(then);
+        if self.is_dead(else_node) || then_node == else_node {
+            return Some(then_node);
         }
         let join = self.join(node);
-        let merge = match (self.common(node, [then, otherwise], join), join) {
+        let merge = match (self.common(node, [then_node, else_node], join), join) {
             (Some(Common::Merge(merge)), _) => merge,
             (Some(Common::Tangle(nodes)), Some(after)) => {
                 self.skip(&nodes, after, steps);
                 return join;
             }
             _ => {
-                self.ways(condition, then, otherwise, join, steps);
+                self.ways(condition, then_node, else_node, join, steps);
                 return join;
             }
         };
-        let mut around = Enclosure {
+        let mut enclosure = Enclosure {
             nodes: Rc::new(merge.before),
             join: merge.at,
             head: None,
@@ -343,21 +346,21 @@ impl Structure<'_, '_> {
             is_level: merge.is_passed,
         };
         let (true, Some(join)) = (merge.is_passed, join) else {
-            self.around.push(around);
-            self.ways(condition, then, otherwise, Some(merge.at), steps);
+            self.around.push(enclosure);
+            self.ways(condition, then_node, else_node, Some(merge.at), steps);
             self.around.pop();
             return Some(merge.at);
         };
         // Some paths skip the READs, so these form a block that the paths leave.
-        around.after = Some(join);
-        self.around.push(around.clone());
-        let mut of = Vec::new();
-        self.ways(condition, then, otherwise, Some(merge.at), &mut of);
+        enclosure.after = Some(join);
+        self.around.push(enclosure.clone());
+        let mut block_steps = Vec::new();
+        self.ways(condition, then_node, else_node, Some(merge.at), &mut block_steps);
         self.around.pop();
-        self.around.push(Enclosure { nodes: Rc::new(merge.downstream), join, ..around });
-        of.extend(self.sequence(merge.at, Some(join)));
+        self.around.push(Enclosure { nodes: Rc::new(merge.downstream), join, ..enclosure });
+        block_steps.extend(self.sequence(merge.at, Some(join)));
         self.around.pop();
-        steps.push(Step::Block(of));
+        steps.push(Step::Block(block_steps));
         Some(join)
     }
 
@@ -365,15 +368,15 @@ impl Structure<'_, '_> {
     pub(super) fn ways(
         &mut self,
         condition: &DataExpression,
-        then: CodeNodeId,
-        otherwise: CodeNodeId,
+        then_node: CodeNodeId,
+        else_node: CodeNodeId,
         join: Option<CodeNodeId>,
         steps: &mut Vec<Step>,
     ) {
         self.tested.push(condition.clone());
-        let first = self.sequence(then, join);
+        let first = self.sequence(then_node, join);
         self.tested.pop();
-        let second = self.sequence(otherwise, join);
+        let second = self.sequence(else_node, join);
         let negated = condition.clone().not();
         match (jumps_under(&first, condition), jumps_under(&second, &negated)) {
             // After an unconditional jump in the branch, the condition is known to be false.
@@ -385,7 +388,7 @@ impl Structure<'_, '_> {
                 steps.extend(jumps);
                 steps.extend(first);
             }
-            (Some(jumps), Some(others)) => steps.extend(jumps.into_iter().chain(others)),
+            (Some(jumps), Some(else_jumps)) => steps.extend(jumps.into_iter().chain(else_jumps)),
             (Some(jumps), None) if !jumps.is_empty() || !is_chain(&second) => {
                 steps.extend(jumps);
                 steps.push(Step::Either(vec![Branch { when: negated, of: second }]));
@@ -395,8 +398,8 @@ impl Structure<'_, '_> {
                 steps.push(Step::Either(vec![Branch { when: condition.clone(), of: first }]));
             }
             (Some(_) | None, None) => {
-                let other = self.only_condition(otherwise);
-                steps.push(alternatives(condition, first, other, second));
+                let else_condition = self.only_condition(else_node);
+                steps.push(alternatives(condition, first, else_condition, second));
             }
         }
     }
@@ -407,7 +410,7 @@ impl Structure<'_, '_> {
             node = *next;
         }
         match &self.program.nodes[node].kind {
-            NodeKind::Branch(condition, _, otherwise) if self.is_dead(*otherwise) => condition.clone(),
+            NodeKind::Branch(condition, _, else_node) if self.is_dead(*else_node) => condition.clone(),
             _ => DataExpression::logical(true),
         }
     }
@@ -419,12 +422,17 @@ fn is_chain(steps: &[Step]) -> bool {
 }
 
 /// Builds the `Step::Either` for a branch whose two sides both contain steps other than jumps.
-fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpression, mut second: Vec<Step>) -> Step {
+fn alternatives(
+    condition: &DataExpression,
+    first: Vec<Step>,
+    else_condition: DataExpression,
+    mut second: Vec<Step>,
+) -> Step {
     let mut branches = vec![Branch { when: condition.clone(), of: first }];
     match second.as_mut_slice() {
         // A chain of conditions is one list of branches.
-        [Step::Either(more)] => branches.append(more),
-        _ => branches.push(Branch { when: other, of: second }),
+        [Step::Either(else_branches)] => branches.append(else_branches),
+        _ => branches.push(Branch { when: else_condition, of: second }),
     }
     Step::Either(branches)
 }
@@ -432,10 +440,10 @@ fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpress
 /// Makes a sequence of `Exit` and `Cycle` steps conditional on `condition`. Returns `None` if `steps` contains any
 /// other kind of step.
 fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
-    let under = |step: &Step| match step {
-        Step::Exit(when, level) => Some(Step::Exit(condition.clone().and(when.clone()), *level)),
-        Step::Cycle(when, level) => Some(Step::Cycle(condition.clone().and(when.clone()), *level)),
+    let add_guard = |step: &Step| match step {
+        Step::Exit(jump_condition, level) => Some(Step::Exit(condition.clone().and(jump_condition.clone()), *level)),
+        Step::Cycle(jump_condition, level) => Some(Step::Cycle(condition.clone().and(jump_condition.clone()), *level)),
         _ => None,
     };
-    steps.iter().map(under).collect()
+    steps.iter().map(add_guard).collect()
 }

@@ -37,8 +37,8 @@ impl Assembly<'_> {
     /// Returns whether the callee is a module procedure that a submodule defines.
     pub(super) fn is_separate(&self, callee: &Callee) -> bool {
         let (Some(module), Some(name)) = (&callee.module, callee.name()) else { return false };
-        let is_meant = |(host, separate): &(String, String)| host == module && separate == name;
-        self.files_of(callee).iter().any(|code| code.separate.iter().any(is_meant))
+        let is_match = |(host, separate): &(String, String)| host == module && separate == name;
+        self.files_of(callee).iter().any(|code| code.separate.iter().any(is_match))
     }
 
     /// Models a call of an unknown procedure.
@@ -57,7 +57,7 @@ impl Assembly<'_> {
     pub(super) fn not_inlined(&mut self, targets: &[CallTarget], kind: CallKind, mut call: NotInlined) -> NodeKind {
         if kind == CallKind::Passed {
             for target in targets {
-                if self.passed.iter().all(|known| known.key() != target.key()) {
+                if self.passed.iter().all(|passed_procedure| passed_procedure.key() != target.key()) {
                     self.passed.push(target.clone());
                 }
             }
@@ -127,23 +127,23 @@ impl Assembly<'_> {
     /// Returns the side effects of a procedure and its callees.
     pub(super) fn effects(&mut self, target: &CallTarget) -> Rc<SideEffects> {
         let key = target.key();
-        if let Some(known) = self.effects.get(&key) {
-            return Rc::clone(known);
+        if let Some(cached_effects) = self.effects.get(&key) {
+            return Rc::clone(cached_effects);
         }
         let mut effects = SideEffects::default();
-        let mut met = FxHashSet::from_iter([key]);
+        let mut visited = FxHashSet::from_iter([key]);
         let mut pending = vec![target.clone()];
         // Once a procedure is known to read, nothing else matters.
         while !effects.reads
             && let Some(target) = pending.pop()
         {
-            if let Some(known) = self.effects.get(&target.key()) {
-                effects.add(known);
+            if let Some(cached_effects) = self.effects.get(&target.key()) {
+                effects.add(cached_effects);
                 continue;
             }
-            let (own, called) = &*self.own_effects(&target);
-            effects.add(own);
-            pending.extend(called.iter().filter(|called| met.insert(called.key())).cloned());
+            let (direct_effects, callees) = &*self.own_effects(&target);
+            effects.add(direct_effects);
+            pending.extend(callees.iter().filter(|callee| visited.insert(callee.key())).cloned());
         }
         effects.changes_arguments = self.own_effects(target).0.changes_arguments;
         let effects = Rc::new(effects);
@@ -153,18 +153,18 @@ impl Assembly<'_> {
 
     /// Returns the direct side effects of a procedure, and its callees.
     fn own_effects(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
-        if let Some(known) = self.own_effects.get(&target.key()) {
-            return Rc::clone(known);
+        if let Some(cached_effects) = self.own_effects.get(&target.key()) {
+            return Rc::clone(cached_effects);
         }
         let mut effects = SideEffects::default();
-        let of = target.procedure();
-        for (block, layout) in &of.blocks {
+        let procedure = target.procedure();
+        for (block, layout) in &procedure.blocks {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
-        let mut called = Vec::new();
+        let mut callees = Vec::new();
         let mut changed: FxHashSet<DataVariableId> = FxHashSet::default();
-        for node in reached(of, target.is_entry) {
-            match &of.nodes[node].kind {
+        for node in reached(procedure, target.is_entry) {
+            match &procedure.nodes[node].kind {
                 kind @ NodeKind::Read(read) if read.is_internal => {
                     effects.is_unknown |= matches!(read.form, ReadForm::UsedNamelist(_));
                     changed.extend(changed_variables(kind));
@@ -180,24 +180,26 @@ impl Assembly<'_> {
                         _ if self.is_separate(&call.callee) => effects.reads = true,
                         CallKind::Call | CallKind::Reference => effects.is_unknown |= targets.is_empty(),
                         CallKind::Passed => {
-                            let is_new = |it: &&CallTarget| self.passed.iter().all(|known| known.key() != it.key());
+                            let is_new = |callee: &&CallTarget| {
+                                self.passed.iter().all(|passed_procedure| passed_procedure.key() != callee.key())
+                            };
                             let new: Vec<CallTarget> = targets.iter().filter(is_new).cloned().collect();
                             self.passed.extend(new);
                         }
                     }
-                    called.extend(targets);
+                    callees.extend(targets);
                 }
                 kind => changed.extend(changed_variables(kind)),
             }
         }
-        for (variable, code) in (0..).map(DataVariableId).zip(&of.variables) {
+        for (variable, code) in (0..).map(DataVariableId).zip(&procedure.variables) {
             let is_changed = changed.contains(&variable);
             effects.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
-            if is_changed && is_known_outside(of, code) {
-                effects.changed.insert(self.variable(of, code, &[]));
+            if is_changed && is_known_outside(procedure, code) {
+                effects.changed.insert(self.variable(procedure, code, &[]));
             }
         }
-        Rc::clone(self.own_effects.entry(target.key()).or_insert(Rc::new((effects, called))))
+        Rc::clone(self.own_effects.entry(target.key()).or_insert(Rc::new((effects, callees))))
     }
 
     /// Extends each `NodeKind::Forget` that lists a structure with the components of that structure, and sorts the
@@ -207,16 +209,17 @@ impl Assembly<'_> {
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
         let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
-            let after = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
-            let is_part = |other: &str| other[key.len()..].starts_with(['%', '(']);
-            let parts = after.filter(|(other, _)| is_part(other)).map(|(_, &id)| id);
+            let after =
+                by_key.range::<String, _>(key..).skip(1).take_while(|(other_key, _)| other_key.starts_with(key));
+            let is_part = |other_key: &str| other_key[key.len()..].starts_with(['%', '(']);
+            let parts = after.filter(|(other_key, _)| is_part(other_key)).map(|(_, &id)| id);
             components.insert(*id, parts.collect());
         }
         for node in &mut self.program.nodes {
             let NodeKind::Forget(variables, _) = &mut node.kind else { continue };
-            let more: Vec<DataVariableId> =
-                variables.iter().filter_map(|it| components.get(it)).flatten().copied().collect();
-            variables.extend(more);
+            let component_variables: Vec<DataVariableId> =
+                variables.iter().filter_map(|variable| components.get(variable)).flatten().copied().collect();
+            variables.extend(component_variables);
             variables.sort_unstable();
             variables.dedup();
         }

@@ -124,7 +124,7 @@ impl Activation<'_> {
         condition.replaced(&|part| match part {
             DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
                 [DataExpression::Variable(variable)] => {
-                    match self.of.variables.get(variable.index()).map(|it| &it.owner) {
+                    match self.of.variables.get(variable.index()).map(|declaration| &declaration.owner) {
                         Some(Owner::Dummy(position)) => match self.presence.get(*position) {
                             Some(Some(is_present)) => DataExpression::logical(*is_present),
                             _ => DataExpression::Unknown,
@@ -231,9 +231,9 @@ impl Assembly<'_> {
 
     /// Maps a line of a procedure's file, or of an included file, to the corresponding `CodeLine` of the inlined
     /// program.
-    fn site(&mut self, of: &ProcedureCode, site: CodeLine) -> CodeLine {
-        let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| of.paths.get(file));
-        CodeLine { file: self.file(path.unwrap_or(&of.path)), ..site }
+    fn site(&mut self, procedure: &ProcedureCode, site: CodeLine) -> CodeLine {
+        let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| procedure.paths.get(file));
+        CodeLine { file: self.file(path.unwrap_or(&procedure.path)), ..site }
     }
 
     /// Returns the prefix of the key that identifies a variable throughout the inlined program.
@@ -254,38 +254,40 @@ impl Assembly<'_> {
     pub(super) fn variable(
         &mut self,
         procedure: &ProcedureCode,
-        of: &CodeVariable,
+        code_variable: &CodeVariable,
         bindings: &[DummyMeaning],
     ) -> DataVariableId {
-        let key = format!("{}{}", Self::key(procedure, &of.owner, bindings), of.path);
-        if let Some(&known) = self.known.get(&key) {
-            if let Some(value) = &of.initial {
-                self.initial.entry(known).or_insert_with(|| value.clone());
+        let key = format!("{}{}", Self::key(procedure, &code_variable.owner, bindings), code_variable.path);
+        if let Some(&existing_id) = self.known.get(&key) {
+            if let Some(value) = &code_variable.initial {
+                self.initial.entry(existing_id).or_insert_with(|| value.clone());
             }
-            let there = &mut self.program.variables[known.index()];
+            let existing_variable = &mut self.program.variables[existing_id.index()];
             // An array that is seen with other bounds has differently numbered elements.
-            if of.variable.is_opaque || !is_alike(there, &of.variable) {
-                there.is_opaque = true;
+            if code_variable.variable.is_opaque || !is_alike(existing_variable, &code_variable.variable) {
+                existing_variable.is_opaque = true;
             }
-            return known;
+            return existing_id;
         }
         let id = DataVariableId(u32::try_from(self.program.variables.len()).unwrap_or(u32::MAX));
-        self.program.variables.push(of.variable.clone());
-        if of.is_shared && !matches!(of.owner, Owner::Dummy(_)) {
+        self.program.variables.push(code_variable.variable.clone());
+        if code_variable.is_shared && !matches!(code_variable.owner, Owner::Dummy(_)) {
             self.shared.push(id);
         }
         self.known.insert(key, id);
-        self.initial.extend(of.initial.clone().or_else(|| self.initial_in_module(of)).map(|value| (id, value)));
-        if let Owner::Common(block) = &of.owner {
+        self.initial.extend(
+            code_variable.initial.clone().or_else(|| self.initial_in_module(code_variable)).map(|value| (id, value)),
+        );
+        if let Owner::Common(block) = &code_variable.owner {
             self.in_blocks.push((block.clone(), id));
         }
         id
     }
 
     /// Returns the initial value of a module variable, as declared in its module.
-    fn initial_in_module(&self, of: &CodeVariable) -> Option<DataExpression> {
-        let Owner::Module(module) = &of.owner else { return None };
-        self.sources.of_path(of.module_file.as_ref()?)?.modules.get(module)?.initial.get(&of.path).cloned()
+    fn initial_in_module(&self, variable: &CodeVariable) -> Option<DataExpression> {
+        let Owner::Module(module) = &variable.owner else { return None };
+        self.sources.of_path(variable.module_file.as_ref()?)?.modules.get(module)?.initial.get(&variable.path).cloned()
     }
 
     /// Resolves the variables of a namelist group that `procedure` imports from a module and reads.
@@ -293,8 +295,8 @@ impl Assembly<'_> {
         let code = self.sources.of_path(&group.file)?;
         let module = code.modules.get(&group.module)?;
         let mut variables = module.groups.get(&group.name)?.clone();
-        for of in &mut variables {
-            of.variable = self.variable(procedure, &module.variables[of.variable.index()], &[]);
+        for member in &mut variables {
+            member.variable = self.variable(procedure, &module.variables[member.variable.index()], &[]);
         }
         Some(ReadForm::Namelist(group.name.clone(), variables))
     }
@@ -303,72 +305,79 @@ impl Assembly<'_> {
     /// known.
     fn procedure(
         &mut self,
-        of: &ProcedureCode,
+        procedure: &ProcedureCode,
         bindings: &[DummyMeaning],
         presence: &[Option<bool>],
         after: CodeNodeId,
         outer: Option<&Outer>,
     ) -> CodeNodeId {
-        self.file(&of.path);
-        for (block, layout) in &of.blocks {
+        self.file(&procedure.path);
+        for (block, layout) in &procedure.blocks {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
-        let mapped: Vec<DataVariableId> = of.variables.iter().map(|it| self.variable(of, it, bindings)).collect();
+        let mapped: Vec<DataVariableId> =
+            procedure.variables.iter().map(|variable| self.variable(procedure, variable, bindings)).collect();
         let first = self.program.nodes.len();
-        for node in &of.nodes {
-            let site = self.site(of, node.site);
+        for node in &procedure.nodes {
+            let site = self.site(procedure, node.site);
             self.add(site, NodeKind::Lost);
         }
         // The graph was built backwards.
-        let mut reached = in_order(&of.nodes, of.entry);
-        reached.sort_unstable_by(|one, other| other.cmp(one));
-        for index in reached {
-            let node = &of.nodes[index];
-            let frame = Activation { of, mapped: &mapped, bindings, presence, first, after, outer };
+        let mut reachable = in_order(&procedure.nodes, procedure.entry);
+        reachable.sort_unstable_by(|left, right| right.cmp(left));
+        for index in reachable {
+            let node = &procedure.nodes[index];
+            let frame = Activation { of: procedure, mapped: &mapped, bindings, presence, first, after, outer };
             let kind = self.node(frame, node);
             self.program.nodes[first + index].kind = kind;
             if let (NodeKind::Fail(_), Some(outer)) = (&node.kind, outer) {
                 self.program.nodes[first + index].site = outer.site;
             }
         }
-        first + of.entry
+        first + procedure.entry
     }
 
     fn node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
         let Activation { mapped, first, after, outer, .. } = frame;
-        let at = |node: &CodeNodeId| first + node;
-        let variable = |it: &DataVariableId| mapped.get(it.index()).copied().unwrap_or(*it);
-        let expression = |it: &DataExpression| renamed(it, mapped);
+        let relocate = |node: &CodeNodeId| first + node;
+        let variable = |original: &DataVariableId| mapped.get(original.index()).copied().unwrap_or(*original);
+        let expression = |original: &DataExpression| renamed(original, mapped);
         match &node.kind {
-            NodeKind::Pass(next) => NodeKind::Pass(at(next)),
-            NodeKind::Again(head) => NodeKind::Again(at(head)),
-            NodeKind::Assign(target, value, next) => NodeKind::Assign(expression(target), expression(value), at(next)),
-            NodeKind::Allocate(of, bounds, next) => {
-                let bounds = bounds.iter().map(|[lower, upper]| [expression(lower), expression(upper)]).collect();
-                NodeKind::Allocate(variable(of), bounds, at(next))
+            NodeKind::Pass(next) => NodeKind::Pass(relocate(next)),
+            NodeKind::Again(head) => NodeKind::Again(relocate(head)),
+            NodeKind::Assign(target, value, next) => {
+                NodeKind::Assign(expression(target), expression(value), relocate(next))
             }
-            NodeKind::Forget(variables, next) => NodeKind::Forget(variables.iter().map(variable).collect(), at(next)),
-            NodeKind::Branch(condition, then, otherwise) => match expression(&frame.decided(condition)) {
-                condition if condition.is_logical(true) => NodeKind::Pass(at(then)),
-                condition if condition.is_logical(false) => NodeKind::Pass(at(otherwise)),
-                condition => NodeKind::Branch(condition, at(then), at(otherwise)),
+            NodeKind::Allocate(array, bounds, next) => {
+                let bounds = bounds.iter().map(|[lower, upper]| [expression(lower), expression(upper)]).collect();
+                NodeKind::Allocate(variable(array), bounds, relocate(next))
+            }
+            NodeKind::Forget(variables, next) => {
+                NodeKind::Forget(variables.iter().map(variable).collect(), relocate(next))
+            }
+            NodeKind::Branch(condition, then_node, else_node) => match expression(&frame.decided(condition)) {
+                condition if condition.is_logical(true) => NodeKind::Pass(relocate(then_node)),
+                condition if condition.is_logical(false) => NodeKind::Pass(relocate(else_node)),
+                condition => NodeKind::Branch(condition, relocate(then_node), relocate(else_node)),
             },
-            NodeKind::Do(of) => {
-                let mut of = of.clone();
-                (of.variable, of.lower, of.upper) =
-                    (variable(&of.variable), expression(&of.lower), expression(&of.upper));
-                (of.body, of.after) = (at(&of.body), at(&of.after));
-                NodeKind::Do(of)
+            NodeKind::Do(do_loop) => {
+                let mut do_loop = do_loop.clone();
+                (do_loop.variable, do_loop.lower, do_loop.upper) =
+                    (variable(&do_loop.variable), expression(&do_loop.lower), expression(&do_loop.upper));
+                (do_loop.body, do_loop.after) = (relocate(&do_loop.body), relocate(&do_loop.after));
+                NodeKind::Do(do_loop)
             }
             NodeKind::Read(read) => {
                 let mut read = read.clone();
                 read.unit = read.unit.as_ref().map(expression);
-                read.items = read.items.iter().map(|it| renamed_item(it, mapped)).collect();
+                read.items = read.items.iter().map(|item| renamed_item(item, mapped)).collect();
                 if let ReadForm::Namelist(_, variables) = &mut read.form {
-                    variables.iter_mut().for_each(|it: &mut GroupVariable| it.variable = variable(&it.variable));
+                    variables
+                        .iter_mut()
+                        .for_each(|member: &mut GroupVariable| member.variable = variable(&member.variable));
                 }
-                read.next = at(&read.next);
-                (read.end, read.error) = (read.end.as_ref().map(at), read.error.as_ref().map(at));
+                read.next = relocate(&read.next);
+                (read.end, read.error) = (read.end.as_ref().map(relocate), read.error.as_ref().map(relocate));
                 if let ReadForm::UsedNamelist(group) = &read.form {
                     read.form = self.used_group(frame.of, group).unwrap_or_else(|| {
                         let site = self.site(frame.of, node.site);
@@ -394,10 +403,12 @@ impl Assembly<'_> {
                 open.unit = open.unit.as_ref().map(expression);
                 open.file = open.file.as_ref().map(expression);
                 open.new_unit = open.new_unit.as_ref().map(variable);
-                open.next = at(&open.next);
+                open.next = relocate(&open.next);
                 NodeKind::Open(open)
             }
-            NodeKind::Position(unit, positioning, next) => NodeKind::Position(expression(unit), *positioning, at(next)),
+            NodeKind::Position(unit, positioning, next) => {
+                NodeKind::Position(expression(unit), *positioning, relocate(next))
+            }
             NodeKind::Call(call) => self.call(frame, call, node.site),
             NodeKind::Fail(message) => match outer {
                 // The message of the call takes precedence over a numeric STOP code.
@@ -411,11 +422,11 @@ impl Assembly<'_> {
     }
 
     fn call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
-        let Activation { of, mapped, first, outer, .. } = frame;
+        let Activation { of: caller, mapped, first, outer, .. } = frame;
         let next = first + call.next;
-        let site = self.site(of, site);
+        let site = self.site(caller, site);
         let renamed: Vec<DataVariableId> =
-            call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
+            call.changes.iter().filter_map(|variable| mapped.get(variable.index())).copied().collect();
         let targets = self.targets(&call.callee);
         let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
         let not_inlined = NotInlined { site, changes: renamed, next: result.unwrap_or(next) };
@@ -447,12 +458,12 @@ impl Assembly<'_> {
         if is_too_much {
             return self.not_inlined(&targets, call.kind, not_inlined);
         }
-        let mut own = outer.cloned().unwrap_or(Outer { site, message: String::new() });
+        let mut call_context = outer.cloned().unwrap_or(Outer { site, message: String::new() });
         if !call.message.is_empty() {
-            own.message.clone_from(&call.message);
+            call_context.message.clone_from(&call.message);
         }
-        let outer = if reads { outer } else { Some(&own) };
-        let (inner, values, back) = self.bind(frame, callee, call);
+        let outer = if reads { outer } else { Some(&call_context) };
+        let (inner, values, copy_outs) = self.bind(frame, callee, call);
         let mut after = next;
         if let Some(variable) = call.result {
             let result = callee.result.map(|result| self.variable(callee, &callee.variables[result.index()], &inner));
@@ -460,18 +471,18 @@ impl Assembly<'_> {
             after = self.add(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
         }
         // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
-        let is_result = |it: DataVariableId| {
-            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
-            back.iter().filter(|(place, _)| variable_of(place) == Some(it)).count()
+        let is_result = |variable: DataVariableId| {
+            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(reference) if variable_of(reference).is_some_and(|base_variable| mapped[base_variable.index()] == variable));
+            copy_outs.iter().filter(|(reference, _)| variable_of(reference) == Some(variable)).count()
                 >= call.arguments.iter().filter(is_of).count().max(1)
         };
-        let parts = call.parts.iter().filter_map(|it| mapped.get(it.index())).copied();
-        let parts: Vec<DataVariableId> = parts.filter(|&it| !is_result(it)).collect();
+        let parts = call.parts.iter().filter_map(|variable| mapped.get(variable.index())).copied();
+        let parts: Vec<DataVariableId> = parts.filter(|&variable| !is_result(variable)).collect();
         if !parts.is_empty() {
             after = self.add(site, NodeKind::Forget(parts, after));
         }
-        for (place, value) in back {
-            after = self.add(site, NodeKind::Assign(place, value, after));
+        for (reference, value) in copy_outs {
+            after = self.add(site, NodeKind::Assign(reference, value, after));
         }
         let presence: Vec<Option<bool>> = (0..callee.dummies).map(|index| frame.presence_of(call, index)).collect();
         self.in_progress.push(target.key());
@@ -481,8 +492,8 @@ impl Assembly<'_> {
         let locals: Vec<DataVariableId> = callee
             .variables
             .iter()
-            .filter(|it| !it.is_shared && it.initial.is_none())
-            .map(|it| self.variable(callee, it, &inner))
+            .filter(|variable| !variable.is_shared && variable.initial.is_none())
+            .map(|variable| self.variable(callee, variable, &inner))
             .collect();
         for (variable, value) in values {
             entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
@@ -502,32 +513,33 @@ impl Assembly<'_> {
         callee: &ProcedureCode,
         call: &Invocation,
     ) -> (Vec<DummyMeaning>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
-        let Activation { of, mapped, bindings, .. } = frame;
+        let Activation { of: caller, mapped, bindings, .. } = frame;
         let mut inner = Vec::new();
         for position in 0..callee.dummies {
             inner.push(match call.arguments.get(position) {
                 Some(ActualArgument::Variable(owner, path)) => {
-                    DummyMeaning::Alias(format!("{}{path}", Self::key(of, owner, bindings)))
+                    DummyMeaning::Alias(format!("{}{path}", Self::key(caller, owner, bindings)))
                 }
                 _ => DummyMeaning::Own,
             });
         }
-        let (mut values, mut back) = (Vec::new(), Vec::new());
+        let (mut values, mut copy_outs) = (Vec::new(), Vec::new());
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(value) = argument else { continue };
-            let is_own = |it: &&CodeVariable| it.owner == Owner::Dummy(position) && it.path.is_empty();
-            let Some(dummy) = callee.variables.iter().find(is_own) else { continue };
+            let is_whole_dummy =
+                |variable: &&CodeVariable| variable.owner == Owner::Dummy(position) && variable.path.is_empty();
+            let Some(dummy) = callee.variables.iter().find(is_whole_dummy) else { continue };
             if !dummy.variable.bounds.is_empty() {
                 continue;
             }
             let dummy = self.variable(callee, dummy, &inner);
             let value = renamed(value, mapped);
             if matches!(value, DataExpression::Element(..)) {
-                back.push((value.clone(), DataExpression::Variable(dummy)));
+                copy_outs.push((value.clone(), DataExpression::Variable(dummy)));
             }
             values.push((dummy, value));
         }
-        (inner, values, back)
+        (inner, values, copy_outs)
     }
 }
 

@@ -58,17 +58,17 @@ impl SideEffects {
 }
 
 /// Returns whether other procedures can access a variable without receiving it as an argument.
-pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool {
+pub(super) fn is_known_outside(procedure: &ProcedureCode, code: &CodeVariable) -> bool {
     match &code.owner {
-        Owner::Unit(scope) => *scope != of.scope || code.is_shared,
+        Owner::Unit(scope) => *scope != procedure.scope || code.is_shared,
         Owner::Module(_) | Owner::Common(_) => true,
         Owner::Dummy(_) => false,
     }
 }
 
 /// Returns the reachable nodes of a procedure, or all its nodes if it is entered at an ENTRY statement.
-pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
-    if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
+pub(super) fn reached(procedure: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
+    if is_entry { (0..procedure.nodes.len()).collect() } else { in_order(&procedure.nodes, procedure.entry) }
 }
 
 /// Searches the given files for the possible callees of a call.

@@ -11,7 +11,7 @@ impl Lower<'_> {
     /// Lowers an assignment that has no call to inline.
     pub(super) fn assignment(
         &mut self,
-        (id, at): (StatementId, FlowPosition),
+        (id, position): (StatementId, FlowPosition),
         target: &Reference,
         value: &Syntax,
         next: CodeNodeId,
@@ -19,18 +19,21 @@ impl Lower<'_> {
         if is_statement_function(self.resolved(), id, target) {
             return next;
         }
-        let place = self.lowering.reference(id, target);
+        let designator = self.lowering.reference(id, target);
         if self.lowering.structure(id, target).is_some() {
-            return self.copy(id, target, value, next).unwrap_or_else(|| self.forget(id, at, None, next));
+            return self.copy(id, target, value, next).unwrap_or_else(|| self.forget(id, position, None, next));
         }
-        if !matches!(place, DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)) {
-            return self.forget(id, at, None, next);
+        if !matches!(
+            designator,
+            DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)
+        ) {
+            return self.forget(id, position, None, next);
         }
         let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
         let next = if is_scalar { next } else { self.reallocate(id, target, next) };
         let value = self.lowering.expression(id, value);
-        let assign = self.add(self.site(id), NodeKind::Assign(place, value, next));
-        self.forget(id, at, self.resolved().symbol_at(id, target.parts[0].name.name), assign)
+        let assign = self.add(self.site(id), NodeKind::Assign(designator, value, next));
+        self.forget(id, position, self.resolved().symbol_at(id, target.parts[0].name.name), assign)
     }
 
     /// Lowers the intrinsic assignment of one structure to another as an assignment of each component.
@@ -43,7 +46,11 @@ impl Lower<'_> {
         }
         let values = self.lowering.copied_components(id, source)?;
         let pairs = self.lowering.copied_components(id, target)?.into_iter().zip(values);
-        Some(pairs.fold(next, |next, (place, value)| self.add(self.site(id), NodeKind::Assign(place, value, next))))
+        Some(
+            pairs.fold(next, |next, (component, value)| {
+                self.add(self.site(id), NodeKind::Assign(component, value, next))
+            }),
+        )
     }
 
     /// Adds a node that makes the bounds of an array unknown, if the reference is a whole array without declared
@@ -62,8 +69,8 @@ impl Lower<'_> {
     pub(super) fn allocate(&mut self, id: StatementId, object: &Reference, next: CodeNodeId) -> CodeNodeId {
         let [part] = object.parts.as_slice() else { return next };
         let [list] = part.lists.as_slice() else { return self.reallocate(id, object, next) };
-        let whole = Reference::of_name(part.name);
-        let DataExpression::Variable(variable) = self.lowering.reference(id, &whole) else { return next };
+        let whole_array = Reference::of_name(part.name);
+        let DataExpression::Variable(variable) = self.lowering.reference(id, &whole_array) else { return next };
         let mut bounds = Vec::new();
         for argument in &list.items {
             bounds.push(match &argument.value {

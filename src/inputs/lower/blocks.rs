@@ -31,23 +31,23 @@ impl CommonBlock {
 impl CommonBlocks {
     /// Collects the blocks of a file. Several statements can continue one block.
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
-        let mut found: BTreeMap<UnitId, Vec<CommonBlock>> = BTreeMap::new();
+        let mut blocks_by_unit: BTreeMap<UnitId, Vec<CommonBlock>> = BTreeMap::new();
         for (id, statement) in tree.statements.iter_enumerated() {
             let StatementKind::Common(groups) = &statement.kind else { continue };
             let ScopeKind::Unit(unit) = resolved.scope_kind(resolved.scope_of(id)) else { continue };
-            let blocks = found.entry(unit).or_default();
+            let blocks = blocks_by_unit.entry(unit).or_default();
             for group in groups {
                 let name = group.name.map_or(String::new(), |name| tree.names.text(name.name).to_owned());
-                let at = blocks.iter().position(|block| block.name == name).unwrap_or_else(|| {
+                let index = blocks.iter().position(|block| block.name == name).unwrap_or_else(|| {
                     blocks.push(CommonBlock { name, layout: Vec::new(), members: Vec::new() });
                     blocks.len() - 1
                 });
                 let members = group.entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
-                blocks[at].members.extend(members);
+                blocks[index].members.extend(members);
             }
         }
         let path = &tree.source.texts.root().path;
-        for block in found.values_mut().flatten() {
+        for block in blocks_by_unit.values_mut().flatten() {
             for &member in &block.members {
                 let symbol = resolved.symbol(member);
                 let is_bounded = |bounds: &Bounds| bounds.lower.is_some() && bounds.upper.is_some();
@@ -60,7 +60,7 @@ impl CommonBlocks {
                 });
             }
         }
-        CommonBlocks(found)
+        CommonBlocks(blocks_by_unit)
     }
 
     /// Returns the COMMON blocks that a program unit declares.

@@ -45,35 +45,36 @@ impl<'t> Lower<'t> {
     }
 
     /// Lowers the call that `principal_call` finds in a statement.
-    pub(super) fn call(&mut self, at: FlowPosition, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn call(&mut self, position: FlowPosition, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
         let (id, site) = (call.statement, self.site(call.statement));
         let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
         let items: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
         if may_jump(self.tree(), id) {
             return self.add(site, NodeKind::Lost);
         }
-        let passed = items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
-        let texts: Vec<String> = passed.filter_map(|item| self.message_text(item.expression()?)).collect();
+        let message_arguments =
+            items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
+        let texts: Vec<String> = message_arguments.filter_map(|item| self.message_text(item.expression()?)).collect();
         let message = texts.join(": ");
         let fatal = self.failures.fatal_procedure(call.name);
-        let only_if = match fatal.map(|fatal| &fatal.only_if) {
+        let fatal_condition = match fatal.map(|fatal| &fatal.only_if) {
             Some(None) => return self.add(site, NodeKind::Fail(message)),
-            Some(Some(only_if)) => self.fatal_argument(call, only_if),
+            Some(Some(fatal_argument)) => self.fatal_argument(call, fatal_argument),
             None => None,
         };
-        if let Some(node) = self.well_known_call(at, call, items, &message, next) {
+        if let Some(node) = self.well_known_call(position, call, items, &message, next) {
             return node;
         }
         let node = match self.targets(call).as_slice() {
-            [] => self.forget(id, at, None, next),
-            [(place, kind)] => self.invocation(at, call, (place.clone(), *kind), &message, next),
-            several => several.iter().fold(next, |next, (place, kind)| {
-                self.invocation(at, call, (place.clone(), kind.not_inlined()), &message, next)
+            [] => self.forget(id, position, None, next),
+            [(callee, kind)] => self.invocation(position, call, (callee.clone(), *kind), &message, next),
+            callees => callees.iter().fold(next, |next, (callee, kind)| {
+                self.invocation(position, call, (callee.clone(), kind.not_inlined()), &message, next)
             }),
         };
-        let Some(condition) = only_if else { return node };
-        let fails = self.add(site, NodeKind::Fail(message));
-        self.add(site, NodeKind::Branch(condition, fails, node))
+        let Some(condition) = fatal_condition else { return node };
+        let failure_node = self.add(site, NodeKind::Fail(message));
+        self.add(site, NodeKind::Branch(condition, failure_node, node))
     }
 
     /// Returns the text of a character literal, or of the literals in a concatenation.
@@ -89,19 +90,19 @@ impl<'t> Lower<'t> {
     /// procedures, and if the program defines its own procedure of that name.
     fn well_known_call(
         &mut self,
-        at: FlowPosition,
+        flow_position: FlowPosition,
         call: &CallSite<'t>,
         items: &[SyntaxArgument],
         message: &str,
         next: CodeNodeId,
     ) -> Option<CodeNodeId> {
         let id = call.statement;
-        let is_own = match call.known() {
+        let is_user_defined = match call.known() {
             Some(ProcedureLocation::Here(_)) => true,
             Some(ProcedureLocation::OtherFile { module, .. }) => module.is_some() && call.name != "mpi_bcast",
             None => false,
         };
-        if call.symbol.is_none() || is_own && call.form != CallForm::Generic {
+        if call.symbol.is_none() || is_user_defined && call.form != CallForm::Generic {
             return None;
         }
         let expression = |position: usize| items.get(position).and_then(SyntaxArgument::expression);
@@ -115,11 +116,11 @@ impl<'t> Lower<'t> {
             }
             "mpi_dims_create" => self.create_dimensions(id, (expression(2)?, expression(3)), next)?,
             "move_alloc" => {
-                let next = self.forget(id, at, None, next);
+                let next = self.forget(id, flow_position, None, next);
                 call.arguments
                     .iter()
                     .filter_map(SiteArgument::reference)
-                    .fold(next, |next, it| self.reallocate(id, it, next))
+                    .fold(next, |next, reference| self.reallocate(id, reference, next))
             }
             name => match Termination::from_name(name)? {
                 Termination::Exit => self.stop(id, false, expression(0)),
@@ -134,7 +135,7 @@ impl<'t> Lower<'t> {
     /// Adds the node for a call of one procedure.
     fn invocation(
         &mut self,
-        at: FlowPosition,
+        position: FlowPosition,
         call: &CallSite<'t>,
         (callee, kind): ProcedureUse,
         message: &str,
@@ -166,11 +167,11 @@ impl<'t> Lower<'t> {
             next,
         };
         let node = self.add(self.site(id), NodeKind::Call(Box::new(invocation)));
-        let symbols = self.changed(at, at + 1);
+        let symbols = self.changed(position, position + 1);
         self.forgotten.push((node, symbols));
         let names = call.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
-        let wholes = names.filter_map(|name| self.resolved().symbol_at(id, name.name)).collect();
-        self.wholes.insert(node, wholes);
+        let whole_arguments = names.filter_map(|name| self.resolved().symbol_at(id, name.name)).collect();
+        self.wholes.insert(node, whole_arguments);
         node
     }
 
@@ -202,9 +203,9 @@ impl<'t> Lower<'t> {
         let mut next = self.set_status(id, status, 0, next);
         for index in 1..=count {
             let extent = DataExpression::Element(array, vec![DataExpression::integer(index)]);
-            let is_given = DataExpression::binary(DataOperator::Greater, extent.clone(), DataExpression::integer(0));
+            let is_positive = DataExpression::binary(DataOperator::Greater, extent.clone(), DataExpression::integer(0));
             let chosen = self.add(site, NodeKind::Assign(extent, DataExpression::Unknown, next));
-            next = self.add(site, NodeKind::Branch(is_given, next, chosen));
+            next = self.add(site, NodeKind::Branch(is_positive, next, chosen));
         }
         Some(next)
     }
@@ -212,10 +213,10 @@ impl<'t> Lower<'t> {
     /// Lowers the actual arguments, by position.
     fn arguments(&mut self, call: &CallSite<'t>) -> (Vec<ActualArgument>, (Vec<Presence>, Presence)) {
         let id = call.statement;
-        let (mut arguments, mut presence, mut others) = (Vec::new(), Vec::new(), Presence::Absent);
+        let (mut arguments, mut presence, mut default_presence) = (Vec::new(), Vec::new(), Presence::Absent);
         for (item, index) in call.arguments.iter().zip(call.positions()) {
             let Some(index) = index.filter(|&index| index < MAX_ARGUMENTS) else {
-                others = Presence::Unknown;
+                default_presence = Presence::Unknown;
                 continue;
             };
             if arguments.len() <= index {
@@ -233,10 +234,10 @@ impl<'t> Lower<'t> {
                 };
             presence[index] = self.presence(id, item.expression());
         }
-        if others == Presence::Unknown {
-            presence.iter_mut().filter(|it| **it == Presence::Absent).for_each(|it| *it = others);
+        if default_presence == Presence::Unknown {
+            presence.iter_mut().filter(|entry| **entry == Presence::Absent).for_each(|entry| *entry = default_presence);
         }
-        (arguments, (presence, others))
+        (arguments, (presence, default_presence))
     }
 
     /// Returns whether an actual argument is present. A disassociated pointer or an unallocated allocatable counts as
@@ -247,21 +248,21 @@ impl<'t> Lower<'t> {
         let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name) else {
             return Presence::Unknown;
         };
-        let of = self.resolved().symbol(symbol);
+        let declaration = self.resolved().symbol(symbol);
         match self.lowering.dummies.get(&symbol) {
-            _ if of.is_pointer || of.is_allocatable || reference.parts.len() > 1 => Presence::Unknown,
+            _ if declaration.is_pointer || declaration.is_allocatable || reference.parts.len() > 1 => Presence::Unknown,
             Some(&position) if reference.as_name().is_some() => Presence::As(position),
             _ => Presence::Given,
         }
     }
 
     /// Returns the condition that an argument must satisfy for a user-configured error routine to end the program.
-    fn fatal_argument(&mut self, call: &CallSite<'t>, only_if: &FatalArgument) -> Option<DataExpression> {
+    fn fatal_argument(&mut self, call: &CallSite<'t>, fatal_argument: &FatalArgument) -> Option<DataExpression> {
         let id = call.statement;
         let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);
-        let dummy = dummies.iter().position(|dummy| dummy.name == only_if.argument);
-        let position = dummy.and_then(|dummy| call.positions().iter().position(|&other| other == Some(dummy)));
-        let (actual, value) = only_if.comparison(&self.tree().names, call.reference?, position)?;
+        let dummy = dummies.iter().position(|dummy| dummy.name == fatal_argument.argument);
+        let position = dummy.and_then(|dummy| call.positions().iter().position(|&candidate| candidate == Some(dummy)));
+        let (actual, value) = fatal_argument.comparison(&self.tree().names, call.reference?, position)?;
         let actual = self.lowering.expression(id, actual);
         let value = match value {
             FatalValue::Integer(value) => DataExpression::integer(value),
@@ -280,8 +281,8 @@ impl<'t> Lower<'t> {
         {
             // Lowering the reference creates its variable, if it has one.
             self.lowering.reference(id, reference);
-            let (owner, own) = self.lowering.owner(symbol);
-            return ActualArgument::Variable(owner, format!("{own}{path}"));
+            let (owner, base_name) = self.lowering.owner(symbol);
+            return ActualArgument::Variable(owner, format!("{base_name}{path}"));
         }
         match self.lowering.expression(id, value) {
             DataExpression::Unknown => ActualArgument::None,

@@ -92,7 +92,7 @@ impl<'t> Lowering<'t> {
         for (entity, spec) in self.tree.statements[id].kind.shapes() {
             if let Some(DimensionSpec::Explicit(_, upper)) = spec.dimensions.last()
                 && let Some(symbol) =
-                    self.resolved.symbol_at(id, entity.name.name).filter(|it| self.dummies.contains_key(it))
+                    self.resolved.symbol_at(id, entity.name.name).filter(|symbol| self.dummies.contains_key(symbol))
             {
                 self.ends.insert(symbol, (id, upper));
             }
@@ -105,30 +105,32 @@ impl<'t> Lowering<'t> {
 
     /// Returns the scope or storage to which a symbol belongs, and the symbol's name within that scope or storage.
     pub(super) fn owner(&self, symbol: SymbolId) -> (Owner, String) {
-        let of = self.resolved.symbol(symbol);
+        let declaration = self.resolved.symbol(symbol);
         if let Some(&position) = self.dummies.get(&symbol) {
             return (Owner::Dummy(position), String::new());
         }
-        if of.in_common
-            && let Some((block, place)) = self.blocks.iter().find_map(|block| Some((block, block.place(symbol)?)))
+        if declaration.in_common
+            && let Some((block, position)) = self.blocks.iter().find_map(|block| Some((block, block.place(symbol)?)))
         {
-            return (Owner::Common(block.name.clone()), place.to_string());
+            return (Owner::Common(block.name.clone()), position.to_string());
         }
-        if of.use_associated
+        if declaration.use_associated
             && let Some(origin) = self.resolved.origin(self.tree, symbol)
         {
             return (Owner::Module(origin.module.to_owned()), origin.name.to_owned());
         }
-        let name = self.text(of.name).to_owned();
-        match self.module_of(of) {
+        let name = self.text(declaration.name).to_owned();
+        match self.module_of(declaration) {
             Some(module) => (Owner::Module(module), name),
-            None => (Owner::Unit(of.scope), name),
+            None => (Owner::Unit(declaration.scope), name),
         }
     }
 
     /// Returns the module that declares a symbol.
-    fn module_of(&self, of: &Symbol) -> Option<String> {
-        let camfort_semantics::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope) else { return None };
+    fn module_of(&self, symbol: &Symbol) -> Option<String> {
+        let camfort_semantics::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else {
+            return None;
+        };
         Some(self.text(self.tree.module_name(unit)?).to_owned())
     }
 
@@ -140,34 +142,41 @@ impl<'t> Lowering<'t> {
         type_: Option<SymbolType>,
         bounds: &[Bounds],
     ) -> DataVariableId {
-        if let Some(&known) = self.by_name.get(&(symbol, path.to_owned())) {
-            return known;
+        if let Some(&existing_id) = self.by_name.get(&(symbol, path.to_owned())) {
+            return existing_id;
         }
         let id = DataVariableId(u32::try_from(self.variables.len()).unwrap_or(u32::MAX));
-        let of = self.resolved.symbol(symbol);
-        let (owner, own) = self.owner(symbol);
+        let declaration = self.resolved.symbol(symbol);
+        let (owner, base_name) = self.owner(symbol);
         let data_type = type_.and_then(data_type);
         // A variable that may change without being named is never known.
-        let is_opaque = of.equivalenced
-            || (of.in_common && !matches!(owner, Owner::Common(_)))
-            || of.is_pointer
-            || of.is_target
-            || of.is_volatile
-            || of.is_doubtful
-            || !matches!(of.kind, SymbolKind::Variable | SymbolKind::Function { .. } | SymbolKind::Parameter(_));
-        let is_dynamic = of.is_allocatable;
-        let bounds = bounds.iter().map(|it| if is_dynamic { [None, None] } else { [it.lower, it.upper] }).collect();
-        let name = format!("{}{path}", self.text(of.name));
-        let is_constant = matches!(of.kind, SymbolKind::Parameter(_));
-        let is_shared = !is_constant && (!matches!(owner, Owner::Unit(_)) || of.is_saved || of.scope != self.scope);
+        let is_opaque = declaration.equivalenced
+            || (declaration.in_common && !matches!(owner, Owner::Common(_)))
+            || declaration.is_pointer
+            || declaration.is_target
+            || declaration.is_volatile
+            || declaration.is_doubtful
+            || !matches!(
+                declaration.kind,
+                SymbolKind::Variable | SymbolKind::Function { .. } | SymbolKind::Parameter(_)
+            );
+        let is_dynamic = declaration.is_allocatable;
+        let bounds = bounds
+            .iter()
+            .map(|dimension| if is_dynamic { [None, None] } else { [dimension.lower, dimension.upper] })
+            .collect();
+        let name = format!("{}{path}", self.text(declaration.name));
+        let is_constant = matches!(declaration.kind, SymbolKind::Parameter(_));
+        let is_shared = !is_constant
+            && (!matches!(owner, Owner::Unit(_)) || declaration.is_saved || declaration.scope != self.scope);
         let variable = DataVariable { name, data_type, bounds, is_opaque };
-        let origin = of.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
+        let origin = declaration.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
         let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
         self.variables.push(CodeVariable {
             variable,
             owner,
             module_file,
-            path: format!("{own}{path}"),
+            path: format!("{base_name}{path}"),
             is_shared,
             initial: None,
         });
@@ -189,13 +198,13 @@ impl<'t> Lowering<'t> {
 
     /// Lowers the value in a symbol's declaration, unless that value refers to itself or is too large.
     fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
-        if let Some(known) = self.declared_values.get(&symbol) {
-            return known.clone();
+        if let Some(cached_value) = self.declared_values.get(&symbol) {
+            return cached_value.clone();
         }
-        let (at, value) = self.declared_value(symbol)?;
+        let (statement, value) = self.declared_value(symbol)?;
         self.declared_values.insert(symbol, None);
         let value =
-            Some(self.expression(at, value)).filter(|value| !limits::exceeds!(value.size(), MAX_DECLARED_VALUE));
+            Some(self.expression(statement, value)).filter(|value| !limits::exceeds!(value.size(), MAX_DECLARED_VALUE));
         self.declared_values.insert(symbol, value.clone());
         value
     }
@@ -210,20 +219,24 @@ impl<'t> Lowering<'t> {
 
     /// Returns the variables that have been created so far for a symbol and its components.
     pub(super) fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
-        let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
-        of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
+        let matching_roots = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
+        matching_roots.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
     /// Creates the variables for a symbol that this program unit may change without naming it. They are needed because
     /// other units may use the symbol or its components.
     pub(super) fn represent(&mut self, symbol: SymbolId) {
-        let of = self.resolved.symbol(symbol);
-        if !matches!(of.kind, SymbolKind::Variable) {
+        let declaration = self.resolved.symbol(symbol);
+        if !matches!(declaration.kind, SymbolKind::Variable) {
             return;
         }
-        if of.type_.is_some_and(|type_| type_.derived().is_some()) {
-            self.variable(symbol, "", of.type_, &[]);
-        } else if of.is_dummy || of.in_common || of.use_associated || of.scope != self.scope {
+        if declaration.type_.is_some_and(|type_| type_.derived().is_some()) {
+            self.variable(symbol, "", declaration.type_, &[]);
+        } else if declaration.is_dummy
+            || declaration.in_common
+            || declaration.use_associated
+            || declaration.scope != self.scope
+        {
             for leaf in self.leaves(symbol).into_iter().flatten() {
                 self.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
             }
@@ -231,19 +244,22 @@ impl<'t> Lowering<'t> {
     }
 
     /// Lowers an expression of a statement.
-    pub(super) fn expression(&mut self, at: StatementId, expression: &Syntax) -> DataExpression {
+    pub(super) fn expression(&mut self, statement: StatementId, expression: &Syntax) -> DataExpression {
         match &expression.kind {
-            ExpressionKind::Literal(literal) => self.literal(at, literal),
-            ExpressionKind::Complex(parts) => match (self.expression(at, &parts.0), self.expression(at, &parts.1)) {
-                (DataExpression::Constant(Value::Real(re, one)), DataExpression::Constant(Value::Real(im, other))) => {
-                    DataExpression::Constant(Value::Complex(re, im, one.max(other)))
+            ExpressionKind::Literal(literal) => self.literal(statement, literal),
+            ExpressionKind::Complex(parts) => {
+                match (self.expression(statement, &parts.0), self.expression(statement, &parts.1)) {
+                    (
+                        DataExpression::Constant(Value::Real(re, real_kind)),
+                        DataExpression::Constant(Value::Real(im, imaginary_kind)),
+                    ) => DataExpression::Constant(Value::Complex(re, im, real_kind.max(imaginary_kind))),
+                    _ => DataExpression::Unknown,
                 }
-                _ => DataExpression::Unknown,
-            },
-            ExpressionKind::Reference(reference) => self.reference(at, reference),
-            ExpressionKind::Parenthesised(inner) => self.expression(at, inner),
+            }
+            ExpressionKind::Reference(reference) => self.reference(statement, reference),
+            ExpressionKind::Parenthesised(inner) => self.expression(statement, inner),
             ExpressionKind::Unary(operator, inner) => {
-                let inner = self.expression(at, inner);
+                let inner = self.expression(statement, inner);
                 match operator {
                     UnaryOperator::Plus => inner,
                     UnaryOperator::Minus => negated(inner),
@@ -251,13 +267,13 @@ impl<'t> Lowering<'t> {
                     UnaryOperator::Defined(_) => DataExpression::Unknown,
                 }
             }
-            ExpressionKind::Binary(operations) => self.operations(at, operations),
+            ExpressionKind::Binary(operations) => self.operations(statement, operations),
             ExpressionKind::ArrayConstructor { values, .. } => {
                 let has_loop = values.iter().any(|value| matches!(value.kind, ExpressionKind::ImpliedDo(_)));
                 if has_loop {
                     return DataExpression::Unknown;
                 }
-                DataExpression::Array(values.iter().map(|value| self.expression(at, value)).collect())
+                DataExpression::Array(values.iter().map(|value| self.expression(statement, value)).collect())
             }
             ExpressionKind::Substring(..)
             | ExpressionKind::ImpliedDo(_)
@@ -269,12 +285,14 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    fn literal(&mut self, at: StatementId, literal: &Literal) -> DataExpression {
+    fn literal(&mut self, statement: StatementId, literal: &Literal) -> DataExpression {
         let text = self.text(literal.text);
         match literal.kind {
             LiteralKind::Integer(Some(value)) => DataExpression::integer(value),
             LiteralKind::Logical(value) => DataExpression::logical(value),
-            LiteralKind::Real => self.real(at, literal).map_or(DataExpression::Unknown, DataExpression::Constant),
+            LiteralKind::Real => {
+                self.real(statement, literal).map_or(DataExpression::Unknown, DataExpression::Constant)
+            }
             LiteralKind::Character => string_contents(text)
                 .map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(text.as_bytes()))),
             LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
@@ -293,46 +311,48 @@ impl<'t> Lowering<'t> {
     }
 
     /// Lowers a designator or a function reference.
-    pub(super) fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
+    pub(super) fn reference(&mut self, statement: StatementId, reference: &Reference) -> DataExpression {
         let first = &reference.parts[0];
-        let Some(symbol) = self.resolved.symbol_at(at, first.name.name) else {
-            return self.intrinsic(at, reference);
+        let Some(symbol) = self.resolved.symbol_at(statement, first.name.name) else {
+            return self.intrinsic(statement, reference);
         };
         let (resolved, tree) = (self.resolved, self.tree);
-        let of = resolved.symbol(symbol);
+        let declaration = resolved.symbol(symbol);
         let is_in_template = |span: Span| self.templates.contains(&tree.source.texts.index_at(span.start));
-        match &of.kind {
-            SymbolKind::Parameter(_) if of.declared.is_some_and(is_in_template) => return DataExpression::Unknown,
+        match &declaration.kind {
+            SymbolKind::Parameter(_) if declaration.declared.is_some_and(is_in_template) => {
+                return DataExpression::Unknown;
+            }
             SymbolKind::Parameter(Some(value))
-                if of.type_.is_none_or(|type_| type_.is_integer())
+                if declaration.type_.is_none_or(|type_| type_.is_integer())
                     && reference.parts.len() == 1
                     && first.lists.is_empty() =>
             {
                 return DataExpression::integer(*value);
             }
             // The value of a constant from another file is the initial value of its variable.
-            SymbolKind::Parameter(_) if of.use_associated && self.declared_value(symbol).is_none() => {}
+            SymbolKind::Parameter(_) if declaration.use_associated && self.declared_value(symbol).is_none() => {}
             SymbolKind::Parameter(_) if reference.as_name().is_some() => {
                 let value = self.value_of_declaration(symbol).unwrap_or(DataExpression::Unknown);
-                let type_ = of.type_.and_then(data_type);
-                return if of.shape.is_none() && matches!(type_, Some(DataType::Real(_))) {
+                let type_ = declaration.type_.and_then(data_type);
+                return if declaration.shape.is_none() && matches!(type_, Some(DataType::Real(_))) {
                     converted(&value, type_, &[])
                 } else {
                     value
                 };
             }
             SymbolKind::Parameter(_) => {}
-            SymbolKind::Intrinsic => return self.intrinsic(at, reference),
+            SymbolKind::Intrinsic => return self.intrinsic(statement, reference),
             // `z%re` is not a separate variable.
-            _ if reference.parts.len() > 1 && of.type_.is_some_and(|type_| type_.base.is_data()) => {
+            _ if reference.parts.len() > 1 && declaration.type_.is_some_and(|type_| type_.base.is_data()) => {
                 return DataExpression::Unknown;
             }
             SymbolKind::Variable | SymbolKind::Function { .. } => {}
             _ => return DataExpression::Unknown,
         }
-        let classes = resolved.classify(tree, at, reference);
-        let shapes = resolved.shapes(tree, at, reference);
-        let type_ = resolved.type_of(tree, at, reference);
+        let classes = resolved.classify(tree, statement, reference);
+        let shapes = resolved.shapes(tree, statement, reference);
+        let type_ = resolved.type_of(tree, statement, reference);
         let (mut path, mut bounds, mut subscripts, mut substring) = (String::new(), Vec::new(), Vec::new(), None);
         let mut has_subscripts = false;
         for (index, part) in reference.parts.iter().enumerate() {
@@ -358,8 +378,10 @@ impl<'t> Lowering<'t> {
                 match lists.next() {
                     Some(list) => {
                         has_subscripts = true;
-                        let Some(of_list) = self.subscripts(at, list) else { return DataExpression::Unknown };
-                        subscripts.extend(of_list);
+                        let Some(part_subscripts) = self.subscripts(statement, list) else {
+                            return DataExpression::Unknown;
+                        };
+                        subscripts.extend(part_subscripts);
                     }
                     None => subscripts.extend(shape.bounds.iter().map(|_| DataSubscript::Range(None, None, None))),
                 }
@@ -383,11 +405,12 @@ impl<'t> Lowering<'t> {
             self.ends.insert(symbol, (id, end));
         }
         let variable = self.variable(symbol, &path, type_, &bounds);
-        if self.resolved.has_pointer_component(self.tree, at, reference) {
+        if self.resolved.has_pointer_component(self.tree, statement, reference) {
             self.variables[variable.index()].variable.is_opaque = true;
         }
-        let indices =
-            subscripts.iter().map(|it| if let DataSubscript::Index(index) = it { Some(index.clone()) } else { None });
+        let indices = subscripts
+            .iter()
+            .map(|subscript| if let DataSubscript::Index(index) = subscript { Some(index.clone()) } else { None });
         let designator = match indices.collect::<Option<Vec<_>>>() {
             _ if !has_subscripts => DataExpression::Variable(variable),
             Some(indices) => DataExpression::Element(variable, indices),
@@ -395,31 +418,33 @@ impl<'t> Lowering<'t> {
         };
         match substring {
             None => designator,
-            Some(list) => self.substring(at, designator, list),
+            Some(list) => self.substring(statement, designator, list),
         }
     }
 
-    fn substring(&mut self, at: StatementId, of: DataExpression, list: &ArgumentList) -> DataExpression {
+    fn substring(&mut self, statement: StatementId, parent: DataExpression, list: &ArgumentList) -> DataExpression {
         let [argument] = list.items.as_slice() else { return DataExpression::Unknown };
         let ArgumentValue::Section(section) = &argument.value else { return DataExpression::Unknown };
-        let lower = section.lower.as_ref().map_or(DataExpression::integer(1), |it| self.expression(at, it));
-        let upper = section.upper.as_ref().map(|it| Box::new(self.expression(at, it)));
-        DataExpression::Substring(Box::new(of), Box::new(lower), upper)
+        let lower =
+            section.lower.as_ref().map_or(DataExpression::integer(1), |bound| self.expression(statement, bound));
+        let upper = section.upper.as_ref().map(|bound| Box::new(self.expression(statement, bound)));
+        DataExpression::Substring(Box::new(parent), Box::new(lower), upper)
     }
 
-    fn subscripts(&mut self, at: StatementId, list: &ArgumentList) -> Option<Vec<DataSubscript>> {
+    fn subscripts(&mut self, statement: StatementId, list: &ArgumentList) -> Option<Vec<DataSubscript>> {
         let mut subscripts = Vec::new();
         for argument in &list.items {
             subscripts.push(match &argument.value {
                 ArgumentValue::Expression(index) => {
                     // A vector subscript would be several elements.
-                    if self.resolved.rank(self.tree, at, index) != Some(0) {
+                    if self.resolved.rank(self.tree, statement, index) != Some(0) {
                         return None;
                     }
-                    DataSubscript::Index(self.expression(at, index))
+                    DataSubscript::Index(self.expression(statement, index))
                 }
                 ArgumentValue::Section(section) => {
-                    let mut part = |part: &Option<Box<Syntax>>| part.as_ref().map(|part| self.expression(at, part));
+                    let mut part =
+                        |part: &Option<Box<Syntax>>| part.as_ref().map(|part| self.expression(statement, part));
                     let (lower, upper, step) = (part(&section.lower), part(&section.upper), part(&section.stride));
                     DataSubscript::Range(lower, upper, step)
                 }
@@ -430,8 +455,8 @@ impl<'t> Lowering<'t> {
     }
 
     /// Lowers a reference to an intrinsic function.
-    fn intrinsic(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
-        if let Some(value) = self.constant(at, reference) {
+    fn intrinsic(&mut self, statement: StatementId, reference: &Reference) -> DataExpression {
+        if let Some(value) = self.constant(statement, reference) {
             return DataExpression::integer(value);
         }
         let [part] = reference.parts.as_slice() else { return DataExpression::Unknown };
@@ -444,21 +469,21 @@ impl<'t> Lowering<'t> {
             if self.tree.ends_with_blank(value) || !matches!(keyword, None | Some("kind" | "mask" | "a")) {
                 return DataExpression::Unknown;
             }
-            arguments.push(self.expression(at, value));
+            arguments.push(self.expression(statement, value));
         }
         DataExpression::Call(self.text(part.name.name).to_owned(), arguments)
     }
 
     /// Evaluates an intrinsic function whose arguments are constant.
-    fn constant(&self, at: StatementId, reference: &Reference) -> Option<i64> {
+    fn constant(&self, statement: StatementId, reference: &Reference) -> Option<i64> {
         let span = reference.parts[0].name.span;
         let expression = Syntax { kind: ExpressionKind::Reference(reference.clone()), span };
-        self.resolved.constant(self.tree, at, &expression)
+        self.resolved.constant(self.tree, statement, &expression)
     }
 
     /// Returns the derived type of a reference to a structure.
-    pub(super) fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
-        match self.resolved.type_of(self.tree, at, reference)?.base {
+    pub(super) fn structure(&self, statement: StatementId, reference: &Reference) -> Option<TypeId> {
+        match self.resolved.type_of(self.tree, statement, reference)?.base {
             BaseType::Derived(id) | BaseType::Class(id) => Some(id),
             _ => None,
         }
@@ -471,11 +496,11 @@ pub(super) fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
 }
 
-fn negated(of: DataExpression) -> DataExpression {
-    match of {
+fn negated(operand: DataExpression) -> DataExpression {
+    match operand {
         DataExpression::Constant(Value::Integer(value)) => DataExpression::Constant(Value::Integer(-value)),
         DataExpression::Constant(Value::Real(value, kind)) => DataExpression::Constant(Value::Real(-value, kind)),
-        other => DataExpression::Negate(Box::new(other)),
+        operand => DataExpression::Negate(Box::new(operand)),
     }
 }
 

@@ -11,11 +11,11 @@ use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, 
 const MAX_DEPTH: usize = 100;
 
 impl<'t> Lower<'t> {
-    /// Lowers the construct that spans the unit's statements from index `at` up to index `end`.
+    /// Lowers the construct that spans the unit's statements from index `start` up to index `end`.
     pub(super) fn construct(
         &mut self,
         construct: &'t Construct,
-        at: usize,
+        start: usize,
         end: usize,
         next: CodeNodeId,
     ) -> CodeNodeId {
@@ -23,14 +23,14 @@ impl<'t> Lower<'t> {
             return self.add(CodeLine::default(), NodeKind::Lost);
         }
         self.depth += 1;
-        let id = self.own[at];
+        let id = self.own[start];
         let name = self.tree().statements[id].construct_name.map(|name| name.name);
         let node = match construct.kind {
-            ConstructKind::Do => self.do_construct(construct, at, end, name, next),
+            ConstructKind::Do => self.do_construct(construct, start, end, name, next),
             ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectType | ConstructKind::SelectRank => {
                 self.enclosing.push(Enclosing { name, is_loop: false, again: next, after: next });
                 let after = self.end_label(construct, next);
-                let node = self.branches(construct, at, end, after);
+                let node = self.branches(construct, start, end, after);
                 self.enclosing.pop();
                 node
             }
@@ -38,11 +38,11 @@ impl<'t> Lower<'t> {
                 self.enclosing.push(Enclosing { name, is_loop: false, again: next, after: next });
                 let after = self.end_label(construct, next);
                 let last = if construct.end.is_some() { end - 1 } else { end };
-                let node = self.sequence(at + 1, last.max(at + 1), after);
+                let node = self.sequence(start + 1, last.max(start + 1), after);
                 self.enclosing.pop();
                 node
             }
-            ConstructKind::Forall | ConstructKind::Where => self.forget_range(at, end, next),
+            ConstructKind::Forall | ConstructKind::Where => self.forget_range(start, end, next),
             ConstructKind::DerivedType
             | ConstructKind::Enum
             | ConstructKind::Interface
@@ -87,33 +87,33 @@ impl<'t> Lower<'t> {
     fn do_construct(
         &mut self,
         construct: &'t Construct,
-        at: usize,
+        first_index: usize,
         end: usize,
         name: Option<Name>,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let id = self.own[at];
+        let id = self.own[first_index];
         let site = self.site(id);
         let StatementKind::Do { control, .. } = &self.tree().statements[id].kind else {
             return self.add(site, NodeKind::Lost);
         };
         if let DoControl::Concurrent(_) = control {
-            return self.forget_range(at, end, next);
+            return self.forget_range(first_index, end, next);
         }
         let start = self.nodes.len() + 1;
         let head = self.add(site, NodeKind::Lost);
-        let again = self.add(site, NodeKind::Again(head));
+        let latch = self.add(site, NodeKind::Again(head));
         let body_end = match construct.end {
             Some(end) => {
-                self.define_label(end, again);
+                self.define_label(end, latch);
                 self.index(end)
             }
             None => end,
         };
         let is_counted = matches!(control, DoControl::Counted { .. });
-        let again = if is_counted { again } else { head };
-        self.enclosing.push(Enclosing { name, is_loop: true, again, after: next });
-        let body = self.sequence(at + 1, body_end.max(at + 1), again);
+        let cycle_target = if is_counted { latch } else { head };
+        self.enclosing.push(Enclosing { name, is_loop: true, again: cycle_target, after: next });
+        let body = self.sequence(first_index + 1, body_end.max(first_index + 1), cycle_target);
         self.enclosing.pop();
         self.nodes[head].kind = match control {
             DoControl::Forever => NodeKind::Pass(body),
@@ -127,14 +127,18 @@ impl<'t> Lower<'t> {
                 }
             }
             DoControl::Counted { variable, lower, upper, step } => {
-                let place = self.lowering.reference(id, variable);
-                let counted = match place {
-                    DataExpression::Variable(it) if matches!(self.type_of(it), Some(DataType::Integer(_))) => Some(it),
+                let designator = self.lowering.reference(id, variable);
+                let counter = match designator {
+                    DataExpression::Variable(candidate)
+                        if matches!(self.type_of(candidate), Some(DataType::Integer(_))) =>
+                    {
+                        Some(candidate)
+                    }
                     _ => None,
                 };
-                let Some(variable) = counted else {
+                let Some(variable) = counter else {
                     if self.is_silent(start, next) {
-                        return self.forget_range(at, end, next);
+                        return self.forget_range(first_index, end, next);
                     }
                     // The trip count is unknown.
                     let symbol = self.resolved().symbol_at(id, variable.parts[0].name.name);
@@ -161,15 +165,15 @@ impl<'t> Lower<'t> {
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other header has an unknown condition")]
-    fn branches(&mut self, construct: &'t Construct, at: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
-        let id = self.own[at];
+    fn branches(&mut self, construct: &'t Construct, start: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
+        let id = self.own[start];
         let selector = match &self.tree().statements[id].kind {
             StatementKind::SelectCase(selector) => self.lowering.expression(id, selector),
             _ => DataExpression::Unknown,
         };
         let last = if construct.end.is_some() { end - 1 } else { end };
         let headers: Vec<usize> = construct.headers.iter().map(|&header| self.index(header)).collect();
-        let mut otherwise = next;
+        let mut else_node = next;
         let (mut cases, mut default) = (Vec::new(), None);
         for (index, &header) in headers.iter().enumerate().rev() {
             let to = headers.get(index + 1).copied().unwrap_or(last);
@@ -181,8 +185,8 @@ impl<'t> Lower<'t> {
                     let condition = self.lowering.expression(id, condition);
                     cases.push((id, condition, body, block));
                 }
-                StatementKind::Else(_) => (otherwise, default) = (body, Some(block)),
-                StatementKind::Case { ranges, .. } if ranges.is_empty() => (otherwise, default) = (body, Some(block)),
+                StatementKind::Else(_) => (else_node, default) = (body, Some(block)),
+                StatementKind::Case { ranges, .. } if ranges.is_empty() => (else_node, default) = (body, Some(block)),
                 StatementKind::Case { ranges, .. } => {
                     let condition = self.case(id, &selector, ranges);
                     cases.push((id, condition, body, block));
@@ -192,30 +196,32 @@ impl<'t> Lower<'t> {
             }
         }
         for (id, condition, body, (from, to)) in cases {
-            otherwise = self.add(self.site(id), NodeKind::Branch(condition, body, otherwise));
-            self.note_message(otherwise, true, from, to);
+            else_node = self.add(self.site(id), NodeKind::Branch(condition, body, else_node));
+            self.note_message(else_node, true, from, to);
             if let Some((from, to)) = default.take() {
-                self.note_message(otherwise, false, from, to);
+                self.note_message(else_node, false, from, to);
             }
         }
-        otherwise
+        else_node
     }
 
     fn case(&mut self, id: StatementId, selector: &DataExpression, ranges: &[CaseRange]) -> DataExpression {
         let compare = |operator, value| DataExpression::binary(operator, selector.clone(), value);
-        ranges.iter().fold(DataExpression::logical(false), |any, range| {
-            any.or(match range {
+        ranges.iter().fold(DataExpression::logical(false), |disjunction, range| {
+            disjunction.or(match range {
                 CaseRange::Value(value) => match self.lowering.expression(id, value) {
                     DataExpression::Constant(Value::Logical(true)) => selector.clone(),
                     DataExpression::Constant(Value::Logical(false)) => selector.clone().not(),
                     value => compare(DataOperator::Equal, value),
                 },
                 CaseRange::Range(lower, upper) => {
-                    let lower = lower.as_ref().map(|it| self.lowering.expression(id, it));
-                    let upper = upper.as_ref().map(|it| self.lowering.expression(id, it));
+                    let lower = lower.as_ref().map(|bound| self.lowering.expression(id, bound));
+                    let upper = upper.as_ref().map(|bound| self.lowering.expression(id, bound));
                     let lower =
-                        lower.map_or(DataExpression::logical(true), |it| compare(DataOperator::GreaterEqual, it));
-                    lower.and(upper.map_or(DataExpression::logical(true), |it| compare(DataOperator::LessEqual, it)))
+                        lower.map_or(DataExpression::logical(true), |bound| compare(DataOperator::GreaterEqual, bound));
+                    lower.and(
+                        upper.map_or(DataExpression::logical(true), |bound| compare(DataOperator::LessEqual, bound)),
+                    )
                 }
             })
         })
@@ -223,16 +229,16 @@ impl<'t> Lower<'t> {
 
     /// Returns the target of CYCLE or EXIT.
     pub(super) fn jump(&mut self, name: Option<Name>, is_cycle: bool, next: CodeNodeId) -> CodeNodeId {
-        let found = self.enclosing.iter().rev().find(|it| match name {
-            Some(name) => it.name == Some(name),
-            None => it.is_loop,
+        let target = self.enclosing.iter().rev().find(|construct| match name {
+            Some(name) => construct.name == Some(name),
+            None => construct.is_loop,
         });
-        match found {
-            Some(of) => {
+        match target {
+            Some(construct) => {
                 if is_cycle {
-                    of.again
+                    construct.again
                 } else {
-                    of.after
+                    construct.after
                 }
             }
             None => next,

@@ -13,7 +13,7 @@ impl<'t> Lower<'t> {
     /// Lowers a READ from the internal file `unit`.
     pub(super) fn read_internal(
         &mut self,
-        (id, at): (StatementId, FlowPosition),
+        (id, position): (StatementId, FlowPosition),
         (transfer, unit): (&'t InputOutput, &'t Syntax),
         control: &Control<'t>,
         next: CodeNodeId,
@@ -26,29 +26,30 @@ impl<'t> Lower<'t> {
             let read = ReadStatement { unit, is_internal: true, form, items, decimal_comma, next, end, error };
             return self.add(site, NodeKind::Read(Box::new(read)));
         }
-        let is_plain = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
-        let Some((read, places)) = self.scalar_read(id, (transfer, unit), form).filter(|_| is_plain) else {
+        let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
+        let Some((read, targets)) = self.scalar_read(id, (transfer, unit), form).filter(|_| has_default_modes) else {
             let handlers = ["end", "err"].map(|keyword| self.branch(control, keyword)).into_iter().flatten();
             let branch = |after, label| self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
             let after = handlers.fold(next, branch);
-            return self.forget(id, at, None, after);
+            return self.forget(id, position, None, after);
         };
         let (mut success, end, error) = self.outcomes(id, control, next);
-        for (index, place) in places.into_iter().enumerate().rev() {
+        for (index, target) in targets.into_iter().enumerate().rev() {
             let item = InternalRead { items: read.items[..=index].to_vec(), is_status: false, ..read.clone() };
-            success = self.add(site, NodeKind::Assign(place, DataExpression::FromText(Box::new(item)), success));
+            success = self.add(site, NodeKind::Assign(target, DataExpression::FromText(Box::new(item)), success));
         }
         let status_is = |status: i64| {
-            let own = DataExpression::FromText(Box::new(read.clone()));
-            DataExpression::binary(DataOperator::Equal, own, DataExpression::integer(status))
+            let actual_status = DataExpression::FromText(Box::new(read.clone()));
+            DataExpression::binary(DataOperator::Equal, actual_status, DataExpression::integer(status))
         };
-        let fails = self.add(site, NodeKind::Fail(String::new()));
-        let [end, error] = [end, error].map(|handler| handler.map_or(fails, |it| self.forget(id, at, None, it)));
+        let failure_node = self.add(site, NodeKind::Fail(String::new()));
+        let [end, error] = [end, error]
+            .map(|handler| handler.map_or(failure_node, |handler_node| self.forget(id, position, None, handler_node)));
         if end == error {
-            return self.add(site, NodeKind::Branch(status_is(0), success, fails));
+            return self.add(site, NodeKind::Branch(status_is(0), success, failure_node));
         }
-        let other = self.add(site, NodeKind::Branch(status_is(END_OF_FILE), end, success));
-        self.add(site, NodeKind::Branch(status_is(READ_ERROR), error, other))
+        let end_test = self.add(site, NodeKind::Branch(status_is(END_OF_FILE), end, success));
+        self.add(site, NodeKind::Branch(status_is(READ_ERROR), error, end_test))
     }
 
     /// Lowers a READ of scalars from one string. Returns the expression for its IOSTAT, and its input items. Returns
@@ -64,25 +65,29 @@ impl<'t> Lower<'t> {
             ReadForm::Formatted(format) => Some(format),
             ReadForm::Namelist(..) | ReadForm::UsedNamelist(_) | ReadForm::Other(_) => return None,
         };
-        let is_scalar = |it: &Syntax| self.resolved().rank(self.tree(), id, it) == Some(0);
+        let is_scalar = |expression: &Syntax| self.resolved().rank(self.tree(), id, expression) == Some(0);
         if !is_scalar(unit) || !transfer.items.iter().all(is_scalar) {
             return None;
         }
         let source = self.lowering.expression(id, unit);
-        let found: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.items(id, item)).collect();
-        let variables: Vec<_> = self.lowering.variables.iter().map(|it| it.variable.clone()).collect();
-        let (mut items, mut places) = (Vec::new(), Vec::new());
-        for item in found {
-            let InputItem::Reference(place, data_type) = item else { return None };
-            let is_whole = matches!(place, DataExpression::Variable(_) | DataExpression::Element(..));
+        let input_items: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.items(id, item)).collect();
+        let variables: Vec<_> =
+            self.lowering.variables.iter().map(|code_variable| code_variable.variable.clone()).collect();
+        let (mut items, mut targets) = (Vec::new(), Vec::new());
+        for item in input_items {
+            let InputItem::Reference(target, data_type) = item else { return None };
+            let is_variable_or_element = matches!(target, DataExpression::Variable(_) | DataExpression::Element(..));
             let is_modelled = !matches!(data_type, DataType::Complex(_) | DataType::Character(None));
-            if !is_whole || !is_modelled || source.mentions(&|it| Some(it) == variable_of(&place)) {
+            if !is_variable_or_element
+                || !is_modelled
+                || source.mentions(&|variable| Some(variable) == variable_of(&target))
+            {
                 return None;
             }
-            items.push((text(&place, &variables, true), data_type));
-            places.push(place);
+            items.push((text(&target, &variables, true), data_type));
+            targets.push(target);
         }
-        let is_known = !places.is_empty() && !source.has_unknown();
-        is_known.then_some((InternalRead { text: source, format, items, is_status: true }, places))
+        let is_known = !targets.is_empty() && !source.has_unknown();
+        is_known.then_some((InternalRead { text: source, format, items, is_status: true }, targets))
     }
 }

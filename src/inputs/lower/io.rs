@@ -57,17 +57,17 @@ impl<'t> Lower<'t> {
     pub(super) fn input_output(
         &mut self,
         id: StatementId,
-        at: FlowPosition,
+        position: FlowPosition,
         transfer: &'t InputOutput,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let control = self.control(transfer);
         match transfer.operation {
-            IoOperation::Read | IoOperation::Accept => self.read(id, at, transfer, &control, next),
-            IoOperation::Open => self.open(id, at, &control, next),
+            IoOperation::Read | IoOperation::Accept => self.read(id, position, transfer, &control, next),
+            IoOperation::Open => self.open(id, position, &control, next),
             operation => {
                 let succeeded = self.succeeded(id, &control, next);
-                let after = self.forget(id, at, None, succeeded);
+                let after = self.forget(id, position, None, succeeded);
                 let positioning = match operation {
                     IoOperation::Rewind => Positioning::Rewind,
                     IoOperation::Close => Positioning::Close,
@@ -100,10 +100,10 @@ impl<'t> Lower<'t> {
         value: i64,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let Some(ExpressionKind::Reference(status)) = status.map(|it| &it.kind) else { return next };
+        let Some(ExpressionKind::Reference(status)) = status.map(|expression| &expression.kind) else { return next };
         match self.lowering.reference(id, status) {
-            place @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
-                self.add(self.site(id), NodeKind::Assign(place, DataExpression::integer(value), next))
+            target @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
+                self.add(self.site(id), NodeKind::Assign(target, DataExpression::integer(value), next))
             }
             _ => {
                 let symbol = self.resolved().symbol_at(id, status.parts[0].name.name);
@@ -158,14 +158,14 @@ impl<'t> Lower<'t> {
     fn read(
         &mut self,
         id: StatementId,
-        at: FlowPosition,
+        position: FlowPosition,
         transfer: &'t InputOutput,
         control: &Control<'t>,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
         if let Some(unit) = control.unit.filter(|unit| self.is_internal(id, unit)) {
-            return self.read_internal((id, at), (transfer, unit), control, next);
+            return self.read_internal((id, position), (transfer, unit), control, next);
         }
         let unit = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
         let unit = unit.map(|unit| self.lowering.expression(id, unit));
@@ -173,21 +173,21 @@ impl<'t> Lower<'t> {
         if control.get("eor").is_some() {
             return self.add(site, NodeKind::Lost);
         }
-        let has = |keyword: &str| control.get(keyword).is_some();
+        let has_specifier = |keyword: &str| control.get(keyword).is_some();
         let form = match self.form(id, control.format) {
-            _ if has("rec") => ReadForm::Other("direct access"),
-            _ if has("pos") => ReadForm::Other("stream access"),
-            _ if has("advance") && !is_advancing => ReadForm::Other("not advancing"),
-            _ if has("asynchronous") || has("id") => ReadForm::Other("asynchronous"),
+            _ if has_specifier("rec") => ReadForm::Other("direct access"),
+            _ if has_specifier("pos") => ReadForm::Other("stream access"),
+            _ if has_specifier("advance") && !is_advancing => ReadForm::Other("not advancing"),
+            _ if has_specifier("asynchronous") || has_specifier("id") => ReadForm::Other("asynchronous"),
             form => form,
         };
         let (mut items, mut unknown) = (Vec::new(), Vec::new());
         for item in &transfer.items {
-            let found = self.items(id, item);
-            if found.iter().any(InputItem::has_unknown) {
+            let lowered_items = self.items(id, item);
+            if lowered_items.iter().any(InputItem::has_unknown) {
                 self.add_symbols(id, item, &mut unknown);
             }
-            items.extend(found);
+            items.extend(lowered_items);
         }
         let (ok, end, error) = self.outcomes(id, control, next);
         let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
@@ -195,9 +195,9 @@ impl<'t> Lower<'t> {
         let after = match form {
             UNKNOWN_GROUP => {
                 let ok = self.refer(id, Default::default(), CallKind::Reference, ok);
-                self.forget(id, at, None, ok)
+                self.forget(id, position, None, ok)
             }
-            ReadForm::Other(_) => self.forget(id, at, None, ok),
+            ReadForm::Other(_) => self.forget(id, position, None, ok),
             _ => self.forget_symbols(site, unknown, ok),
         };
         let read = ReadStatement { unit, is_internal: false, form, items, decimal_comma, next: after, end, error };
@@ -218,8 +218,8 @@ impl<'t> Lower<'t> {
                 if let Some(name) = reference.as_name()
                     && let Some(symbol) = self.resolved().symbol_at(id, name.name)
                 {
-                    let of = self.resolved().symbol(symbol);
-                    if matches!(of.kind, SymbolKind::Namelist) {
+                    let declaration = self.resolved().symbol(symbol);
+                    if matches!(declaration.kind, SymbolKind::Namelist) {
                         return self.namelist(id, name.name);
                     }
                 }
@@ -238,20 +238,22 @@ impl<'t> Lower<'t> {
     fn format_of(&self, label: i64) -> Option<String> {
         let label = u32::try_from(label).ok()?;
         let statements = self.statements().iter().map(|&id| &self.tree().statements[id]);
-        let found = statements
+        let format_text = statements
             .filter(|statement| statement.label == Some(label))
             .find_map(|statement| if let StatementKind::Format(text) = &statement.kind { Some(*text) } else { None });
-        found.map(|text| format!("({})", self.text(text)))
+        format_text.map(|text| format!("({})", self.text(text)))
     }
 
     /// Collects the variables of an input item.
     #[expect(clippy::wildcard_enum_match_arm, reason = "no other expression is an input item")]
-    fn add_symbols(&self, id: StatementId, item: &Syntax, found: &mut Vec<SymbolId>) {
+    fn add_symbols(&self, id: StatementId, item: &Syntax, symbols: &mut Vec<SymbolId>) {
         match &item.kind {
-            ExpressionKind::Reference(of) => found.extend(self.resolved().symbol_at(id, of.parts[0].name.name)),
-            ExpressionKind::Parenthesised(inner) => self.add_symbols(id, inner, found),
+            ExpressionKind::Reference(reference) => {
+                symbols.extend(self.resolved().symbol_at(id, reference.parts[0].name.name))
+            }
+            ExpressionKind::Parenthesised(inner) => self.add_symbols(id, inner, symbols),
             ExpressionKind::ImpliedDo(implied) => {
-                implied.items.iter().for_each(|item| self.add_symbols(id, item, found));
+                implied.items.iter().for_each(|item| self.add_symbols(id, item, symbols));
             }
             _ => {}
         }
@@ -272,8 +274,10 @@ impl<'t> Lower<'t> {
                 };
                 let lower = self.lowering.expression(id, &implied.lower);
                 let upper = self.lowering.expression(id, &implied.upper);
-                let step =
-                    implied.step.as_ref().map_or(DataExpression::integer(1), |it| self.lowering.expression(id, it));
+                let step = implied
+                    .step
+                    .as_ref()
+                    .map_or(DataExpression::integer(1), |expression| self.lowering.expression(id, expression));
                 let items = implied.items.iter().map(|item| self.items(id, item)).collect::<Vec<_>>().concat();
                 vec![InputItem::Loop { variable, lower, upper, step, items }]
             }
@@ -290,21 +294,21 @@ impl<'t> Lower<'t> {
             let leaves = self.lowering.leaves(symbol)?;
             let mut items = Vec::new();
             for leaf in leaves {
-                let of = leaf.type_.and_then(data_type)?;
+                let item_type = leaf.type_.and_then(data_type)?;
                 let variable = self.lowering.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
-                items.push(InputItem::Reference(DataExpression::Variable(variable), of));
+                items.push(InputItem::Reference(DataExpression::Variable(variable), item_type));
             }
             return Some(items);
         }
         let type_ = self.resolved().type_of(self.tree(), id, reference).and_then(data_type);
-        let place = self.lowering.reference(id, reference);
-        match (place, type_) {
+        let designator = self.lowering.reference(id, reference);
+        match (designator, type_) {
             (DataExpression::Unknown, _) | (_, None) => None,
-            (place @ DataExpression::Substring(..), Some(_)) => {
-                let length = substring_length(&place)?;
-                Some(vec![InputItem::Reference(place, DataType::Character(Some(length)))])
+            (designator @ DataExpression::Substring(..), Some(_)) => {
+                let length = substring_length(&designator)?;
+                Some(vec![InputItem::Reference(designator, DataType::Character(Some(length)))])
             }
-            (place, Some(of)) => Some(vec![InputItem::Reference(place, of)]),
+            (designator, Some(item_type)) => Some(vec![InputItem::Reference(designator, item_type)]),
         }
     }
 
@@ -326,7 +330,7 @@ impl<'t> Lower<'t> {
         text.split('&').map(str::trim).collect::<Vec<_>>().concat()
     }
 
-    fn open(&mut self, id: StatementId, at: FlowPosition, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
+    fn open(&mut self, id: StatementId, position: FlowPosition, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
         let after = self.succeeded(id, control, next);
         let (mut unit_name, mut new_unit) = (None, None);
         if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = control.get("newunit") {
@@ -335,23 +339,24 @@ impl<'t> Lower<'t> {
                 new_unit = Some(variable);
             }
         }
-        let after = self.forget(id, at, unit_name, after);
+        let after = self.forget(id, position, unit_name, after);
         let unit = control.unit.map(|unit| self.lowering.expression(id, unit));
         let file = control.get("file").or(control.get("name"));
         let file_text = file.map(|file| self.written(file));
         let file = file.map(|file| self.name_of_file(id, file));
-        let is = |keyword: &str, value: &str| self.text_of(control.get(keyword)).as_deref() == Some(value);
-        let is_stream = is("access", "stream") && !is("form", "formatted");
-        let is_other = is("form", "unformatted") || is("access", "direct") || is_stream;
+        let has_specifier = |keyword: &str, value: &str| self.text_of(control.get(keyword)).as_deref() == Some(value);
+        let is_stream = has_specifier("access", "stream") && !has_specifier("form", "formatted");
+        let is_unformatted_or_direct =
+            has_specifier("form", "unformatted") || has_specifier("access", "direct") || is_stream;
         let open = Open {
             unit,
             new_unit,
             file,
             file_text,
-            is_scratch: is("status", "scratch"),
-            decimal_comma: is("decimal", "comma"),
-            blank_zero: is("blank", "zero"),
-            is_text: !is_other && !is("position", "append"),
+            is_scratch: has_specifier("status", "scratch"),
+            decimal_comma: has_specifier("decimal", "comma"),
+            blank_zero: has_specifier("blank", "zero"),
+            is_text: !is_unformatted_or_direct && !has_specifier("position", "append"),
             next: after,
         };
         self.add(self.site(id), NodeKind::Open(Box::new(open)))
@@ -359,8 +364,8 @@ impl<'t> Lower<'t> {
 }
 
 /// Returns the length of a substring whose bounds are constant.
-fn substring_length(place: &DataExpression) -> Option<u32> {
-    let DataExpression::Substring(_, from, to) = place else { return None };
+fn substring_length(substring: &DataExpression) -> Option<u32> {
+    let DataExpression::Substring(_, from, to) = substring else { return None };
     match (from.as_ref(), to.as_deref()?) {
         (DataExpression::Constant(Value::Integer(from)), DataExpression::Constant(Value::Integer(to))) => {
             u32::try_from((to - from + 1).max(0)).ok()

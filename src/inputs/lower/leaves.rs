@@ -32,24 +32,35 @@ impl Lowering<'_> {
     /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
     /// Returns `None` if any component is unknown.
     pub(super) fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
-        let of = self.resolved.symbol(symbol);
-        let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
+        let declaration = self.resolved.symbol(symbol);
+        let bounds: Vec<Bounds> = declaration.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
         let mut leaves = Vec::new();
-        let start =
-            Leaf { path: String::new(), type_: of.type_, dimensions: vec![bounds.len()], bounds, has_bindings: false };
+        let start = Leaf {
+            path: String::new(),
+            type_: declaration.type_,
+            dimensions: vec![bounds.len()],
+            bounds,
+            has_bindings: false,
+        };
         self.components(start, &mut leaves, 0)?;
         Some(leaves)
     }
 
     /// Returns the components of a scalar structure such as `model%grid`, if an assignment copies each of them.
-    pub(super) fn copied_components(&mut self, at: StatementId, structure: &Reference) -> Option<Vec<DataExpression>> {
+    pub(super) fn copied_components(
+        &mut self,
+        statement: StatementId,
+        structure: &Reference,
+    ) -> Option<Vec<DataExpression>> {
         let (tree, resolved) = (self.tree, self.resolved);
-        let symbol = resolved.symbol_at(at, structure.parts[0].name.name)?;
-        let is_plain = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable)
-            && resolved.shapes(tree, at, structure).iter().all(Option::is_none)
-            && !resolved.has_pointer_component(tree, at, structure);
-        let (path, type_) =
-            (self.component_path(structure).filter(|_| is_plain)?, resolved.type_of(tree, at, structure));
+        let symbol = resolved.symbol_at(statement, structure.parts[0].name.name)?;
+        let is_scalar_variable = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable)
+            && resolved.shapes(tree, statement, structure).iter().all(Option::is_none)
+            && !resolved.has_pointer_component(tree, statement, structure);
+        let (path, type_) = (
+            self.component_path(structure).filter(|_| is_scalar_variable)?,
+            resolved.type_of(tree, statement, structure),
+        );
         let mut leaves = Vec::new();
         self.components(Leaf { path, type_, ..Leaf::default() }, &mut leaves, 0)?;
         if limits::exceeds!(leaves.len(), MAX_COPIED) || leaves.iter().any(|leaf| leaf.has_bindings) {
@@ -65,10 +76,10 @@ impl Lowering<'_> {
         reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none()).then(|| names.collect())
     }
 
-    fn components(&self, of: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
-        let Some(BaseType::Derived(id)) = of.type_.map(|type_| type_.base) else {
-            data_type(of.type_?)?;
-            leaves.push(of);
+    fn components(&self, parent: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
+        let Some(BaseType::Derived(id)) = parent.type_.map(|type_| type_.base) else {
+            data_type(parent.type_?)?;
+            leaves.push(parent);
             return (!limits::exceeds!(leaves.len(), MAX_LEAVES)).then_some(());
         };
         let table = self.resolved.derived_type(id)?;
@@ -79,16 +90,17 @@ impl Lowering<'_> {
             if component.properties.pointer || component.properties.allocatable || component.is_procedure {
                 return None;
             }
-            let own: Vec<Bounds> = component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
-            let brackets = if of.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
-            let mut dimensions = of.dimensions.clone();
-            dimensions.push(own.len());
+            let component_bounds: Vec<Bounds> =
+                component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
+            let brackets = if parent.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
+            let mut dimensions = parent.dimensions.clone();
+            dimensions.push(component_bounds.len());
             let leaf = Leaf {
-                path: format!("{}{brackets}%{}", of.path, component.name),
+                path: format!("{}{brackets}%{}", parent.path, component.name),
                 type_: component.type_,
                 dimensions,
-                has_bindings: of.has_bindings || !table.bindings.is_empty(),
-                bounds: of.bounds.iter().copied().chain(own).collect(),
+                has_bindings: parent.has_bindings || !table.bindings.is_empty(),
+                bounds: parent.bounds.iter().copied().chain(component_bounds).collect(),
             };
             self.components(leaf, leaves, depth + 1)?;
         }

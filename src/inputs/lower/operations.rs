@@ -7,17 +7,17 @@ use crate::expression::{CONCATENATE, DataExpression, DataOperator, DataType, Val
 
 impl Lowering<'_> {
     /// Lowers a chain of binary operations of equal precedence, such as `a + b - c`.
-    pub(super) fn operations(&mut self, at: StatementId, operations: &Operations) -> DataExpression {
+    pub(super) fn operations(&mut self, statement: StatementId, operations: &Operations) -> DataExpression {
         let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);
         if is_power && operations.rest.len() > 1 {
             return DataExpression::Unknown;
         }
         if matches!(operations.rest[0].0, BinaryOperator::Concatenate) {
-            return self.concatenation(at, operations).unwrap_or(DataExpression::Unknown);
+            return self.concatenation(statement, operations).unwrap_or(DataExpression::Unknown);
         }
-        let mut result = self.expression(at, &operations.first);
+        let mut result = self.expression(statement, &operations.first);
         for (operator, operand) in &operations.rest {
-            let operand = self.expression(at, operand);
+            let operand = self.expression(statement, operand);
             result = match operator {
                 BinaryOperator::And => result.and(operand),
                 BinaryOperator::Or => result.or(operand),
@@ -41,15 +41,16 @@ impl Lowering<'_> {
     }
 
     /// Lowers `a // b` to a call of [`CONCATENATE`], if the length of each left operand is known.
-    fn concatenation(&mut self, at: StatementId, operations: &Operations) -> Option<DataExpression> {
-        let mut operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, it)| it)).rev();
-        let mut result = self.expression(at, operands.next()?);
+    fn concatenation(&mut self, statement: StatementId, operations: &Operations) -> Option<DataExpression> {
+        let mut operands =
+            std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, operand)| operand)).rev();
+        let mut result = self.expression(statement, operands.next()?);
         for operand in operands {
-            let left = self.expression(at, operand);
+            let left = self.expression(statement, operand);
             let is_literal = matches!(operand.kind, ExpressionKind::Literal(_)) && !self.tree.ends_with_blank(operand);
             let length = match &left {
-                DataExpression::Variable(it) | DataExpression::Element(it, _) => {
-                    let DataType::Character(length) = self.variables[it.index()].variable.data_type? else {
+                DataExpression::Variable(variable) | DataExpression::Element(variable, _) => {
+                    let DataType::Character(length) = self.variables[variable.index()].variable.data_type? else {
                         return None;
                     };
                     DataExpression::integer(length?.into())

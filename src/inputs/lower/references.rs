@@ -18,18 +18,18 @@ impl<'t> Lower<'t> {
         let (tree, resolved, calls) = (self.tree(), self.resolved(), self.calls);
         let symbol = |reference: &Reference| resolved.symbol_at(id, reference.parts[0].name.name);
         let principal = self.principal_call(id);
-        let is_other = |call: &&CallSite<'_>| principal.is_none_or(|principal| !std::ptr::eq(principal, *call));
-        for call in calls.sites(id).iter().filter(is_other).filter(|call| call.form != CallForm::Undeclared) {
+        let is_secondary = |call: &&CallSite<'_>| principal.is_none_or(|principal| !std::ptr::eq(principal, *call));
+        for call in calls.sites(id).iter().filter(is_secondary).filter(|call| call.form != CallForm::Undeclared) {
             // An operation does not change its operands, and an assignment is lowered as a change of its target.
             let arguments = call.arguments.iter().filter(|_| call.reference.is_some());
-            let given: Vec<_> = arguments.filter_map(|argument| symbol(argument.reference()?)).collect();
+            let argument_symbols: Vec<_> = arguments.filter_map(|argument| symbol(argument.reference()?)).collect();
             let targets = self.targets(call);
             if targets.is_empty() {
-                next = self.forget_symbols(self.site(id), given.clone(), next);
+                next = self.forget_symbols(self.site(id), argument_symbols.clone(), next);
             }
             for (callee, kind) in targets {
                 next = self.refer(id, callee, kind.not_inlined(), next);
-                self.forgotten.push((next, given.clone()));
+                self.forgotten.push((next, argument_symbols.clone()));
             }
         }
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {

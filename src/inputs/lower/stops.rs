@@ -24,10 +24,10 @@ impl Lower<'_> {
             Some(DataExpression::Constant(Value::Integer(0))) => self.add(site, NodeKind::Stop),
             Some(DataExpression::Constant(Value::Integer(code))) => self.add(site, NodeKind::Fail(code.to_string())),
             Some(code) => {
-                let fails = self.add(site, NodeKind::Fail(String::new()));
+                let failure_node = self.add(site, NodeKind::Fail(String::new()));
                 let ends = self.add(site, NodeKind::Stop);
                 let condition = DataExpression::binary(DataOperator::NotEqual, code, DataExpression::integer(0));
-                self.add(site, NodeKind::Branch(condition, fails, ends))
+                self.add(site, NodeKind::Branch(condition, failure_node, ends))
             }
         }
     }
@@ -49,18 +49,21 @@ impl Lower<'_> {
 
     /// Returns whether the statement with this index is the target of a READ's ERR=, but not of END=, and cannot be
     /// reached by falling through from the previous statement.
-    fn is_error_handler(&self, at: usize) -> bool {
-        let statement = |at: usize| &self.tree().statements[self.own[at]];
-        let Some(label) = statement(at).label else { return false };
+    fn is_error_handler(&self, index: usize) -> bool {
+        let statement = |position: usize| &self.tree().statements[self.own[position]];
+        let Some(label) = statement(index).label else { return false };
         let is_named = |keyword: &str| {
-            (0..self.own.len()).any(|at| match statement(at).kind.executed() {
+            (0..self.own.len()).any(|position| match statement(position).kind.executed() {
                 StatementKind::InputOutput(read) if read.operation.is_input() => {
                     self.handler(read, keyword) == Some(label)
                 }
                 _ => false,
             })
         };
-        let before = (0..at).rev().map(|at| &statement(at).kind).find(|it| !matches!(it, StatementKind::Format(_)));
+        let before = (0..index)
+            .rev()
+            .map(|position| &statement(position).kind)
+            .find(|kind| !matches!(kind, StatementKind::Format(_)));
         let jumps =
             matches!(before, Some(StatementKind::Stop { .. } | StatementKind::Return(_) | StatementKind::GoTo(_)));
         jumps && is_named("err") && !is_named("end")
@@ -93,17 +96,22 @@ impl Lower<'_> {
     /// Treats the last STOP with a message as the program's normal end, if no other normal end is reachable. A
     /// subprogram that always stops with an error message has no normal end.
     pub(super) fn normal_stop(&mut self) {
-        let mut reached = vec![false; self.nodes.len()];
+        let mut is_reachable = vec![false; self.nodes.len()];
         let mut pending = vec![self.entry];
         let mut ends = false;
         while let Some(node) = pending.pop() {
-            if std::mem::replace(&mut reached[node], true) {
+            if std::mem::replace(&mut is_reachable[node], true) {
                 continue;
             }
             ends |= matches!(self.nodes[node].kind, NodeKind::Stop | NodeKind::Return);
             pending.extend(successors(&self.nodes[node].kind));
         }
-        let last = self.text_stops.iter().copied().filter(|&node| reached[node]).max_by_key(|&it| self.nodes[it].site);
+        let last = self
+            .text_stops
+            .iter()
+            .copied()
+            .filter(|&node| is_reachable[node])
+            .max_by_key(|&node| self.nodes[node].site);
         let Some(last) = last.filter(|_| !ends) else { return };
         let is_error = matches!(&self.nodes[last].kind, NodeKind::Fail(message) if is_error_message(message));
         if self.is_main() || !is_error {

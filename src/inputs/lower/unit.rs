@@ -30,16 +30,16 @@ pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: 
     let path = view.path().display().to_string();
     let paths = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect::<Vec<_>>();
     let paths: Arc<[String]> = paths.into();
-    let known = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
+    let known_procedures = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
     let entries = entries(tree);
     let mut code = FileCode { path: path.clone(), separate: separate(tree), ..FileCode::default() };
-    for (unit, of) in tree.units.iter_enumerated() {
-        if matches!(of.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
-            let effects = calls.procedures.effects_knowing(unit, &known);
+    for (unit, program_unit) in tree.units.iter_enumerated() {
+        if matches!(program_unit.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
+            let effects = calls.procedures.effects_knowing(unit, &known_procedures);
             let mut lower = Lower::new(&calls, (&initial, &blocks, &entries), failures, unit, effects, view);
             lower.body();
             code.procedures.push(lower.procedure(unit, &path, Arc::clone(&paths)));
-        } else if of.kind == UnitKind::Module {
+        } else if program_unit.kind == UnitKind::Module {
             let lower = Lower::new(&calls, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
             code.modules.insert(tree.unit_path(unit), lower.module());
         }
@@ -49,13 +49,13 @@ pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: 
 
 /// Returns the program unit that contains each ENTRY statement of a file, keyed by the entry's name.
 fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
-    let mut found = FxHashMap::default();
+    let mut units_by_entry = FxHashMap::default();
     for (id, statement) in tree.statements.iter_enumerated() {
         if let (StatementKind::Entry { name, .. }, Some(unit)) = (&statement.kind, tree.unit_of[id]) {
-            found.entry(name.name).or_insert(unit);
+            units_by_entry.entry(name.name).or_insert(unit);
         }
     }
-    found
+    units_by_entry
 }
 
 /// Returns the scope that identifies a program unit within its file.
@@ -128,10 +128,10 @@ impl<'t> Lower<'t> {
     ) -> Self {
         let procedures = &calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
-        let own = procedures.statements(unit);
+        let own_statements = procedures.statements(unit);
         let scope = unit_scope(procedures, unit);
         let mut dummies = FxHashMap::default();
-        if let (Some(subprogram), Some(&last)) = (procedures.subprogram(unit), own.last()) {
+        if let (Some(subprogram), Some(&last)) = (procedures.subprogram(unit), own_statements.last()) {
             for (position, dummy) in subprogram.dummies.iter().enumerate() {
                 if let DummyArgument::Name(name) = dummy
                     && let Some(symbol) = resolved.symbol_at(last, name.name)
@@ -141,14 +141,14 @@ impl<'t> Lower<'t> {
             }
         }
         let mut lowering = Lowering::new(tree, resolved, scope, dummies, (initial, blocks.of_unit(unit)));
-        own.iter().for_each(|&id| lowering.note_statement(id));
+        own_statements.iter().for_each(|&id| lowering.note_statement(id));
         Lower {
             lowering,
             nodes: Vec::new(),
             procedures,
             failures,
             effects,
-            own,
+            own: own_statements,
             path: view.path().display().to_string(),
             calls,
             labels: FxHashMap::default(),
@@ -203,8 +203,8 @@ impl<'t> Lower<'t> {
         let first = self.sequence(0, self.own.len(), finish);
         // The components of an INTENT(OUT) argument are reset to their default values (8.5.10).
         let is_reset = |symbol: &SymbolId| {
-            let of = self.resolved().symbol(*symbol);
-            of.intent == Some(Intent::Out) && of.type_.is_some_and(|type_| type_.derived().is_some())
+            let declaration = self.resolved().symbol(*symbol);
+            declaration.intent == Some(Intent::Out) && declaration.type_.is_some_and(|type_| type_.derived().is_some())
         };
         self.entry = self.forget_symbols(end, self.lowering.dummies.keys().copied().filter(is_reset).collect(), first);
         if !self.failures.stop_text {
@@ -212,14 +212,14 @@ impl<'t> Lower<'t> {
             self.normal_stop();
         }
         for (node, symbols) in std::mem::take(&mut self.forgotten) {
-            let wholes = self.wholes.remove(&node).unwrap_or_default();
+            let whole_arguments = self.wholes.remove(&node).unwrap_or_default();
             for symbol in symbols {
                 self.lowering.represent(symbol);
                 let variables = self.lowering.variables_of(symbol);
                 match &mut self.nodes[node].kind {
-                    NodeKind::Forget(of, _) => of.extend(variables),
+                    NodeKind::Forget(forgotten_variables, _) => forgotten_variables.extend(variables),
                     NodeKind::Call(call) => {
-                        if !wholes.contains(&symbol) {
+                        if !whole_arguments.contains(&symbol) {
                             call.parts.extend(variables.iter().copied());
                         }
                         call.changes.extend(variables);
@@ -241,9 +241,9 @@ impl<'t> Lower<'t> {
         let is_main = self.tree().units[unit].kind == UnitKind::MainProgram;
         let may_change = !is_main && self.procedures.has_internal(unit);
         for (variable, &symbol) in self.lowering.variables.iter_mut().zip(&self.lowering.roots) {
-            let is_own = variable.owner == Owner::Unit(self.lowering.scope);
+            let is_local = variable.owner == Owner::Unit(self.lowering.scope);
             let is_changed = || self.effects.changes.iter().any(|&(changed, _)| changed == symbol);
-            if variable.is_shared && is_own && !may_change && (is_main || !is_changed()) {
+            if variable.is_shared && is_local && !may_change && (is_main || !is_changed()) {
                 variable.is_shared = false;
             }
         }
@@ -264,8 +264,12 @@ impl<'t> Lower<'t> {
         let result = self.procedures.function(unit).and_then(|function| {
             let symbol =
                 self.resolved().symbol_at(*self.own.last()?, function.suffix.result.unwrap_or(function.name).name)?;
-            let is_scalar = |it: &CodeVariable| it.variable.bounds.is_empty() && it.variable.data_type.is_some();
-            self.lowering.variables_of(symbol).into_iter().find(|it| is_scalar(&self.lowering.variables[it.index()]))
+            let is_scalar =
+                |variable: &CodeVariable| variable.variable.bounds.is_empty() && variable.variable.data_type.is_some();
+            self.lowering
+                .variables_of(symbol)
+                .into_iter()
+                .find(|variable| is_scalar(&self.lowering.variables[variable.index()]))
         });
         ProcedureCode {
             result,
@@ -300,48 +304,48 @@ impl<'t> Lower<'t> {
 
     pub(super) fn define_label(&mut self, id: StatementId, node: CodeNodeId) -> CodeNodeId {
         let Some(label) = self.tree().statements[id].label else { return node };
-        let stands = self.label(label);
-        self.nodes[stands] = CodeNode { site: self.site(id), kind: NodeKind::Pass(node) };
-        stands
+        let label_node = self.label(label);
+        self.nodes[label_node] = CodeNode { site: self.site(id), kind: NodeKind::Pass(node) };
+        label_node
     }
 
     /// Lowers the unit's statements from index `from` up to index `to`. Execution then continues at `next`.
     pub(super) fn sequence(&mut self, from: usize, to: usize, next: CodeNodeId) -> CodeNodeId {
         let mut elements = Vec::new();
-        let mut at = from;
-        while at < to {
-            let id = self.own[at];
-            let construct = self.tree().construct_of[id].map(|it| &self.tree().constructs[it]);
+        let mut index = from;
+        while index < to {
+            let id = self.own[index];
+            let construct = self.tree().construct_of[id].map(|construct_id| &self.tree().constructs[construct_id]);
             let opened = self.opened(id, construct);
-            let end = opened.map_or(at + 1, |construct| self.index(construct.last) + 1).clamp(at + 1, to);
-            elements.push((at, end, opened));
-            at = end;
+            let end = opened.map_or(index + 1, |construct| self.index(construct.last) + 1).clamp(index + 1, to);
+            elements.push((index, end, opened));
+            index = end;
         }
         let mut next = next;
-        for (at, end, opened) in elements.into_iter().rev() {
-            let id = self.own[at];
+        for (start, end, opened) in elements.into_iter().rev() {
+            let id = self.own[start];
             let node = match opened {
-                Some(construct) => self.construct(construct, at, end, next),
-                None => self.statement(id, FlowPosition::new(at), &self.tree().statements[id], next),
+                Some(construct) => self.construct(construct, start, end, next),
+                None => self.statement(id, FlowPosition::new(start), &self.tree().statements[id], next),
             };
             let node = match opened {
                 Some(construct) => construct.headers.iter().fold(node, |node, &header| self.referenced(header, node)),
                 None => self.referenced(id, node),
             };
             next = self.define_label(id, node);
-            if self.follows_missing_include(at) {
+            if self.follows_missing_include(start) {
                 next = self.add(self.site(id), NodeKind::Lost);
             }
         }
         next
     }
 
-    /// Returns whether the statement at index `at` is separated from an earlier executable statement by a missing
+    /// Returns whether the statement at index `index` is separated from an earlier executable statement by a missing
     /// include file.
-    fn follows_missing_include(&self, at: usize) -> bool {
+    fn follows_missing_include(&self, index: usize) -> bool {
         let (statements, source) = (&self.tree().statements, &self.tree().source);
-        let Some(previous) = at.checked_sub(1).map(|before| &statements[self.own[before]]) else { return false };
-        let gap = previous.span.end..statements[self.own[at]].span.start;
+        let Some(previous) = index.checked_sub(1).map(|before| &statements[self.own[before]]) else { return false };
+        let gap = previous.span.end..statements[self.own[index]].span.start;
         source.missing_includes.iter().any(|(span, _)| gap.contains(&span.start))
             && source.texts.index_at(previous.span.start) == source.texts.index_at(gap.end)
             && !matches!(previous.kind, declarative!())
@@ -354,7 +358,7 @@ impl<'t> Lower<'t> {
 
     /// Returns a statement's index among the unit's own statements.
     pub(super) fn index(&self, id: StatementId) -> usize {
-        self.own.partition_point(|&other| other < id)
+        self.own.partition_point(|&statement| statement < id)
     }
 
     /// Returns the symbols that may change between two positions.
@@ -373,21 +377,21 @@ impl<'t> Lower<'t> {
         node
     }
 
-    pub(super) fn forget_range(&mut self, at: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
-        let symbols = self.changed(FlowPosition::new(at), FlowPosition::new(end));
-        self.forget_symbols(self.site(self.own[at]), symbols, next)
+    pub(super) fn forget_range(&mut self, start: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
+        let symbols = self.changed(FlowPosition::new(start), FlowPosition::new(end));
+        self.forget_symbols(self.site(self.own[start]), symbols, next)
     }
 
-    /// Adds a node that makes unknown every variable that a statement may change, except the symbol `but`.
+    /// Adds a node that makes unknown every variable that a statement may change, except the symbol `exception`.
     pub(super) fn forget(
         &mut self,
         id: StatementId,
         position: FlowPosition,
-        but: Option<SymbolId>,
+        exception: Option<SymbolId>,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let mut symbols = self.changed(position, position + 1);
-        symbols.retain(|&symbol| Some(symbol) != but);
+        symbols.retain(|&symbol| Some(symbol) != exception);
         self.forget_symbols(self.site(id), symbols, next)
     }
 
@@ -398,30 +402,30 @@ impl<'t> Lower<'t> {
     fn statement(
         &mut self,
         id: StatementId,
-        at: FlowPosition,
+        position: FlowPosition,
         statement: &'t Statement,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
         match &statement.kind {
             StatementKind::If { condition, action } => {
-                let then = self.statement(id, at, action, next);
+                let then_node = self.statement(id, position, action, next);
                 let condition = self.lowering.expression(id, condition);
-                let branch = self.add(site, NodeKind::Branch(condition, then, next));
-                self.note_message(branch, true, at.index(), at.index() + 1);
+                let branch = self.add(site, NodeKind::Branch(condition, then_node, next));
+                self.note_message(branch, true, position.index(), position.index() + 1);
                 branch
             }
             StatementKind::GoTo(label) => self.label(*label),
             StatementKind::ComputedGoTo(labels, selector) => {
                 let selector = self.lowering.expression(id, selector);
-                let mut otherwise = next;
+                let mut else_node = next;
                 for (index, &label) in labels.iter().enumerate().rev() {
                     let number = DataExpression::integer(index as i64 + 1);
                     let condition = DataExpression::binary(DataOperator::Equal, selector.clone(), number);
                     let target = self.label(label);
-                    otherwise = self.add(site, NodeKind::Branch(condition, target, otherwise));
+                    else_node = self.add(site, NodeKind::Branch(condition, target, else_node));
                 }
-                otherwise
+                else_node
             }
             StatementKind::ArithmeticIf(value, labels) => {
                 let value = self.lowering.expression(id, value);
@@ -431,7 +435,7 @@ impl<'t> Lower<'t> {
                     self.add(site, NodeKind::Branch(compare(DataOperator::Equal, value.clone()), zero, positive));
                 self.add(site, NodeKind::Branch(compare(DataOperator::Less, value), negative, rest))
             }
-            StatementKind::Unparsed(_) if self.precedes_declaration(at) => next,
+            StatementKind::Unparsed(_) if self.precedes_declaration(position) => next,
             StatementKind::AssignedGoTo(..) | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => {
                 self.add(site, NodeKind::Lost)
             }
@@ -442,26 +446,26 @@ impl<'t> Lower<'t> {
             StatementKind::Call { .. } | StatementKind::Assignment { .. }
                 if let Some(call) = self.principal_call(id) =>
             {
-                self.call(at, call, next)
+                self.call(position, call, next)
             }
-            StatementKind::Assignment { target, value } => self.assignment((id, at), target, value, next),
+            StatementKind::Assignment { target, value } => self.assignment((id, position), target, value, next),
             StatementKind::Allocate { objects, options, .. } => {
                 // The allocation is assumed to succeed.
                 let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
                 let next = self.set_status(id, status.map(|(_, status)| status), 0, next);
-                let next = self.forget(id, at, None, next);
+                let next = self.forget(id, position, None, next);
                 objects.iter().fold(next, |next, object| self.allocate(id, object, next))
             }
-            StatementKind::InputOutput(transfer) => self.input_output(id, at, transfer, next),
+            StatementKind::InputOutput(transfer) => self.input_output(id, position, transfer, next),
             StatementKind::End { .. } => next,
-            _ => self.forget(id, at, None, next),
+            _ => self.forget(id, position, None, next),
         }
     }
 
     /// Returns whether a statement is in the specification part of the unit, and is therefore not executable.
-    fn precedes_declaration(&self, at: FlowPosition) -> bool {
+    fn precedes_declaration(&self, position: FlowPosition) -> bool {
         let is_parsed = |id: &&StatementId| !matches!(self.tree().statements[**id].kind, StatementKind::Unparsed(_));
-        let next = self.own[at.index()..].iter().find(is_parsed);
+        let next = self.own[position.index()..].iter().find(is_parsed);
         next.is_some_and(|&id| matches!(self.tree().statements[id].kind, StatementKind::TypeDeclaration(_)))
     }
 }

@@ -87,8 +87,8 @@ impl Catalogue {
         let mut first_reads: Vec<&GroupReadSite> = Vec::new();
         for read in files.iter().flat_map(|(_, file)| &file.reads) {
             match first_reads.iter().position(|first| first.group == read.group) {
-                Some(known) if catalogue.groups[known].reads.contains(&read.range) => {}
-                Some(known) => catalogue.groups[known].reads.push(read.range.clone()),
+                Some(index) if catalogue.groups[index].reads.contains(&read.range) => {}
+                Some(index) => catalogue.groups[index].reads.push(read.range.clone()),
                 None => match declared.remove(&read.group) {
                     Some(group) => {
                         catalogue.groups.push(NamelistGroup { reads: vec![read.range.clone()], ..group });
@@ -104,7 +104,7 @@ impl Catalogue {
         }
         let usage: Vec<_> = files.iter().map(|(_, file)| &file.usage).collect();
         catalogue.mark_required(&first_reads, &ProgramUsage::new(&usage));
-        catalogue.groups.sort_by(|one, other| one.name.cmp(&other.name));
+        catalogue.groups.sort_by(|left, right| left.name.cmp(&right.name));
         catalogue
     }
 

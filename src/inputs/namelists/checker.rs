@@ -77,8 +77,8 @@ impl fmt::Display for NamelistCoverage {
         if self.skipped_values > 0 {
             write!(f, "; {} of unknown type skipped", counted(self.skipped_values, "value"))?;
         }
-        if let Some(place) = undecided.first() {
-            write!(f, "; {} on unknown values skipped, as at {place}", counted(undecided.len(), "condition"))?;
+        if let Some(location) = undecided.first() {
+            write!(f, "; {} on unknown values skipped, as at {location}", counted(undecided.len(), "condition"))?;
         } else if *checked == 0 && self.checked_groups > 0 && missing_handlers.is_empty() {
             write!(
                 f,
@@ -119,8 +119,10 @@ fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<Stri
     let mut unset = Vec::new();
     for candidates in outline.groups.iter().map(|group| catalogue.named(&group.name.text)) {
         let Some(group) = candidates.first() else { continue };
-        for member in group.members.iter().filter(|it| it.data_type.is_some() && seen.insert(&it.name)) {
-            if candidates.iter().all(|it| it.member(&[&member.name]).is_some_and(|it| it.default.is_none())) {
+        for member in group.members.iter().filter(|member| member.data_type.is_some() && seen.insert(&member.name)) {
+            if candidates.iter().all(|candidate| {
+                candidate.member(&[&member.name]).is_some_and(|declaration| declaration.default.is_none())
+            }) {
                 unset.push(member);
             }
         }
@@ -142,31 +144,33 @@ fn check_groups(
 ) -> NamelistCheck {
     let mut check = NamelistCheck::default();
     check.coverage.groups = outline.groups.len();
-    for written in &outline.groups {
-        let name = &written.name.text;
+    for input_group in &outline.groups {
+        let name = &input_group.name.text;
         let candidates = catalogue.named(name);
         if catalogue.is_undeclared(name) {
             add_once(&mut check.coverage.undeclared, name);
         } else if candidates.is_empty() {
             add_once(&mut check.coverage.unread, name);
-            check.findings.push(messages.unknown_group(catalogue, written));
+            check.findings.push(messages.unknown_group(catalogue, input_group));
         } else {
             let context = contexts.get(name.as_str());
             let allocated: Vec<NamelistGroup> = candidates.iter().map(|group| as_allocated(group, context)).collect();
             let mut readings = Vec::new();
             for &decimal_comma in catalogue.decimal_modes() {
-                let read = |declared| GroupMatch { catalogue, messages, written, declared, decimal_comma }.read();
+                let read =
+                    |declared| GroupMatch { catalogue, messages, written: input_group, declared, decimal_comma }.read();
                 readings.extend(allocated.iter().map(read));
             }
-            let mut reading = common_faults(readings);
-            add_ending_fault(messages, written, &mut reading);
-            if let Some(doubt) = context.and_then(|context| context.doubt) {
-                let errors = reading.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
-                errors.for_each(|(_, finding)| finding.lower(doubt));
-            } else if reading.faults.is_empty() {
-                check.findings.extend(undefined_variables(messages, outline, written, candidates));
+            let mut interpretation = common_faults(readings);
+            add_ending_fault(messages, input_group, &mut interpretation);
+            if let Some(reason) = context.and_then(|context| context.doubt) {
+                let errors =
+                    interpretation.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
+                errors.for_each(|(_, finding)| finding.lower(reason));
+            } else if interpretation.faults.is_empty() {
+                check.findings.extend(undefined_variables(messages, outline, input_group, candidates));
             }
-            check.add(messages, written, reading);
+            check.add(messages, input_group, interpretation);
         }
     }
     check
@@ -186,18 +190,18 @@ fn as_allocated(group: &NamelistGroup, context: Option<&ReadContext<'_>>) -> Nam
 }
 
 impl NamelistCheck {
-    fn add(&mut self, messages: FileMessages<'_>, written: &OutlineGroup, reading: GroupReading) {
-        let values: usize = written.assignments.iter().map(|assignment| assignment.values.len()).sum();
+    fn add(&mut self, messages: FileMessages<'_>, input_group: &OutlineGroup, interpretation: GroupReading) {
+        let values: usize = input_group.assignments.iter().map(|assignment| assignment.values.len()).sum();
         self.coverage.checked_groups += 1;
-        self.coverage.values += values - reading.skipped_values;
-        self.coverage.skipped_values += reading.skipped_values;
+        self.coverage.values += values - interpretation.skipped_values;
+        self.coverage.skipped_values += interpretation.skipped_values;
         self.given.push(GivenGroup {
-            name: written.name.text.clone(),
-            place: messages.position(written.range.start),
-            values: reading.values,
-            is_complete: reading.faults.is_empty() && reading.skipped_values == 0,
+            name: input_group.name.text.clone(),
+            place: messages.position(input_group.range.start),
+            values: interpretation.values,
+            is_complete: interpretation.faults.is_empty() && interpretation.skipped_values == 0,
         });
-        self.findings.extend(reading.faults.into_iter().map(|(_, finding)| finding));
+        self.findings.extend(interpretation.faults.into_iter().map(|(_, finding)| finding));
     }
 }
 
@@ -213,10 +217,11 @@ fn add_once(names: &mut Vec<String>, name: &String) {
 fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
     let best = (0..readings.len()).min_by_key(|&index| (readings[index].errors(), readings[index].faults.len()));
     let Some(mut best) = best.map(|index| readings.swap_remove(index)) else { return GroupReading::default() };
-    for other in &readings {
+    for alternative in &readings {
         best.faults.retain_mut(|(assignment, finding)| {
-            let same = other.faults.iter().filter(|(other, _)| other == assignment);
-            let severity = same.map(|(_, other)| other.severity).max();
+            let matching_faults =
+                alternative.faults.iter().filter(|(other_assignment, _)| other_assignment == assignment);
+            let severity = matching_faults.map(|(_, other_finding)| other_finding.severity).max();
             if severity.is_some_and(|severity| severity < finding.severity) {
                 finding.lower(InputReason::OtherReading);
             }
@@ -227,20 +232,21 @@ fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
 }
 
 /// Reports a group that has no terminator, or that ends at a `/` inside a value such as `1/3` or `/data/run`.
-fn add_ending_fault(messages: FileMessages<'_>, written: &OutlineGroup, reading: &mut GroupReading) {
-    let Some(terminator) = &written.terminator else {
+fn add_ending_fault(messages: FileMessages<'_>, input_group: &OutlineGroup, interpretation: &mut GroupReading) {
+    let Some(terminator) = &input_group.terminator else {
         // An unclosed string may contain the terminator, and is already reported.
-        if written.assignments.last().is_none_or(|last| last.unclosed_string.is_none()) {
-            reading.faults.push((None, messages.unclosed_group(written)));
+        if input_group.assignments.last().is_none_or(|last| last.unclosed_string.is_none()) {
+            interpretation.faults.push((None, messages.unclosed_group(input_group)));
         }
         return;
     };
-    let Some(last) = written.assignments.last() else { return };
-    let (text, index) = (&messages.text.bytes, Some(written.assignments.len() - 1));
-    let continues = text[terminator.start] == b'/' && text.get(terminator.end).is_some_and(u8::is_ascii_alphanumeric);
+    let Some(last) = input_group.assignments.last() else { return };
+    let (text, index) = (&messages.text.bytes, Some(input_group.assignments.len() - 1));
+    let is_slash_in_word =
+        text[terminator.start] == b'/' && text.get(terminator.end).is_some_and(u8::is_ascii_alphanumeric);
     let is_in_value = last.values.last().is_none_or(|value| value.end == terminator.start);
-    if continues && is_in_value && reading.faults.iter().all(|(assignment, _)| *assignment != index) {
-        reading.faults.push((index, messages.slash_in_value(last, terminator)));
+    if is_slash_in_word && is_in_value && interpretation.faults.iter().all(|(assignment, _)| *assignment != index) {
+        interpretation.faults.push((index, messages.slash_in_value(last, terminator)));
     }
 }
 
@@ -249,18 +255,19 @@ fn add_ending_fault(messages: FileMessages<'_>, written: &OutlineGroup, reading:
 fn undefined_variables(
     messages: FileMessages<'_>,
     outline: &NamelistOutline,
-    written: &OutlineGroup,
+    input_group: &OutlineGroup,
     candidates: &[NamelistGroup],
 ) -> Vec<Finding> {
-    let occurrences = outline.groups.iter().filter(|group| group.name.text == written.name.text);
+    let occurrences = outline.groups.iter().filter(|group| group.name.text == input_group.name.text);
     let assignments = || occurrences.clone().flat_map(|group| &group.assignments);
     let mut findings = Vec::new();
     for member in candidates.iter().take(1).flat_map(|group| &group.members) {
-        let Some(used) = &member.required_by else { continue };
-        let requires =
-            |group: &NamelistGroup| group.member(&[&member.name]).is_some_and(|one| one.required_by.is_some());
+        let Some(use_site) = &member.required_by else { continue };
+        let requires = |group: &NamelistGroup| {
+            group.member(&[&member.name]).is_some_and(|declaration| declaration.required_by.is_some())
+        };
         if candidates.iter().all(requires) && assignments().all(|assignment| assignment.names[0].text != member.name) {
-            findings.push(messages.undefined_variable(written, member, used));
+            findings.push(messages.undefined_variable(input_group, member, use_site));
         }
     }
     findings

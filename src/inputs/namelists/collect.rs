@@ -44,11 +44,11 @@ impl FileNamelists {
     pub(super) fn collect(view: &FileView<'_>) -> Self {
         let mut facts = FileNamelists::of_configuration(view);
         if view.configuration().is_primary() && view.configurations().iter().any(mentions_group) {
-            for further in view.declaration_configurations().iter().map(FileNamelists::of_configuration) {
-                facts.groups.extend(further.groups);
-                facts.reads.extend(further.reads);
-                facts.declarations.extend(further.declarations);
-                facts.usage.defined.extend(further.usage.defined);
+            for further_facts in view.declaration_configurations().iter().map(FileNamelists::of_configuration) {
+                facts.groups.extend(further_facts.groups);
+                facts.reads.extend(further_facts.reads);
+                facts.declarations.extend(further_facts.declarations);
+                facts.usage.defined.extend(further_facts.usage.defined);
             }
         }
         facts
@@ -59,8 +59,8 @@ impl FileNamelists {
         let initial = InitialValues::new(tree, resolved);
         let (mut groups, mut symbols) = (Vec::new(), FxHashSet::default());
         for (id, statement) in tree.statements.iter_enumerated() {
-            let StatementKind::Namelist(listed) = &statement.kind else { continue };
-            for (name, entities) in listed.iter().filter_map(|group| Some((group.name?, &group.entities))) {
+            let StatementKind::Namelist(declared_groups) = &statement.kind else { continue };
+            for (name, entities) in declared_groups.iter().filter_map(|group| Some((group.name?, &group.entities))) {
                 let symbol = resolved.symbol_at(id, name.name);
                 let Some(key) = symbol.and_then(|symbol| EntityKey::of_symbol(view, symbol)) else { continue };
                 let variables = entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
@@ -110,10 +110,10 @@ fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
 fn may_continue_unseen(tree: &Tree, id: StatementId) -> bool {
     let span = tree.statements[id].span;
     let end = tree.statements.get(id + 1).map_or(span.end, |next| next.span.start);
-    let is_unparsed_namelist = |other: StatementId| {
-        matches!(tree.statements[other].kind, StatementKind::Unparsed(_))
-            && tree.unit_of[other] == tree.unit_of[id]
-            && tree.source.text(&tree.source.statements[other.index()]).starts_with(b"namelist")
+    let is_unparsed_namelist = |other_statement: StatementId| {
+        matches!(tree.statements[other_statement].kind, StatementKind::Unparsed(_))
+            && tree.unit_of[other_statement] == tree.unit_of[id]
+            && tree.source.text(&tree.source.statements[other_statement.index()]).starts_with(b"namelist")
     };
     tree.source.missing_includes.iter().any(|(include, _)| (span.start..end).contains(&include.start))
         || tree.statements.indices().any(is_unparsed_namelist)

@@ -25,7 +25,7 @@ impl PriorAssignment {
     pub(super) fn apply(&self, group: &mut NamelistGroup) {
         let mut member = group.members.iter_mut().find(|member| member.key.as_ref() == Some(&self.variable));
         for name in &self.components {
-            member = member.and_then(|member| member.components.iter_mut().find(|one| one.name == *name));
+            member = member.and_then(|member| member.components.iter_mut().find(|component| component.name == *name));
         }
         if let Some(member) = member {
             forget_defaults(member);

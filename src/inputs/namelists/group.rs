@@ -31,15 +31,17 @@ impl NamelistGroup {
     pub fn member(&self, path: &[&str]) -> Option<&GroupMember> {
         let (first, components) = path.split_first()?;
         let variable = self.members.iter().find(|member| member.name == *first)?;
-        components.iter().try_fold(variable, |member, name| member.components.iter().find(|one| one.name == *name))
+        components
+            .iter()
+            .try_fold(variable, |member, name| member.components.iter().find(|component| component.name == *name))
     }
 
     /// Adds the members that this group has in another preprocessor branch, or in a scope that extends the group.
     pub(super) fn merge(&mut self, other: &NamelistGroup) {
         self.is_open |= other.is_open;
         for member in &other.members {
-            match self.members.iter_mut().find(|known| known.name == member.name) {
-                Some(known) => known.merge(member),
+            match self.members.iter_mut().find(|existing_member| existing_member.name == member.name) {
+                Some(existing_member) => existing_member.merge(member),
                 None => self.members.push(member.clone()),
             }
         }
@@ -106,7 +108,8 @@ impl GroupMember {
     /// Returns whether the type of each value is known when a namelist file assigns a list of values to the whole
     /// member. For a structure, this requires the types and sizes of all components.
     pub(super) fn has_known_layout(&self) -> bool {
-        let is_known = |one: &GroupMember| one.has_known_layout() && one.bounds.iter().all(Option::is_some);
+        let is_known =
+            |component: &GroupMember| component.has_known_layout() && component.bounds.iter().all(Option::is_some);
         self.data_type.is_some() || (!self.components.is_empty() && self.components.iter().all(is_known))
     }
 
@@ -129,7 +132,8 @@ impl GroupMember {
     /// Widens the member's type and bounds so that it also accepts the values of `other`, which is the same member in
     /// another preprocessor branch.
     fn merge(&mut self, other: &GroupMember) {
-        let names = |member: &GroupMember| member.components.iter().map(|one| one.name.clone()).collect::<Vec<_>>();
+        let names =
+            |member: &GroupMember| member.components.iter().map(|component| component.name.clone()).collect::<Vec<_>>();
         // A branch without a declaration is one that cannot be compiled, or whose headers are missing.
         if self.is_undeclared {
             return self.clone_from(other);
@@ -139,24 +143,28 @@ impl GroupMember {
         if self.bounds.len() != other.bounds.len() || names(self) != names(other) {
             (self.data_type, self.components) = (None, Vec::new());
         }
-        self.data_type = self.data_type.zip(other.data_type).and_then(|(one, other)| common_type(one, other));
-        for (bounds, other) in self.bounds.iter_mut().zip(&other.bounds) {
-            *bounds = bounds.zip(*other).map(|(one, other)| (one.0.min(other.0), one.1.max(other.1)));
+        self.data_type =
+            self.data_type.zip(other.data_type).and_then(|(own_type, other_type)| common_type(own_type, other_type));
+        for (bounds, other_bounds) in self.bounds.iter_mut().zip(&other.bounds) {
+            *bounds = bounds.zip(*other_bounds).map(|(left, right)| (left.0.min(right.0), left.1.max(right.1)));
         }
-        self.components.iter_mut().zip(&other.components).for_each(|(one, other)| one.merge(other));
+        self.components
+            .iter_mut()
+            .zip(&other.components)
+            .for_each(|(component, other_component)| component.merge(other_component));
         self.is_plain &= other.is_plain;
     }
 }
 
 /// Returns a type that can hold all values of both types, if the two differ only in kind or length.
-fn common_type(one: DataType, other: DataType) -> Option<DataType> {
-    Some(match (one, other) {
-        (DataType::Integer(one), DataType::Integer(other)) => DataType::Integer(one.max(other)),
-        (DataType::Real(one), DataType::Real(other)) => DataType::Real(one.max(other)),
-        (DataType::Complex(one), DataType::Complex(other)) => DataType::Complex(one.max(other)),
-        (DataType::Logical(one), DataType::Logical(other)) => DataType::Logical(one.max(other)),
-        (DataType::Character(one), DataType::Character(other)) => {
-            DataType::Character(one.zip(other).map(|(one, other)| one.max(other)))
+fn common_type(left: DataType, right: DataType) -> Option<DataType> {
+    Some(match (left, right) {
+        (DataType::Integer(left_kind), DataType::Integer(right_kind)) => DataType::Integer(left_kind.max(right_kind)),
+        (DataType::Real(left_kind), DataType::Real(right_kind)) => DataType::Real(left_kind.max(right_kind)),
+        (DataType::Complex(left_kind), DataType::Complex(right_kind)) => DataType::Complex(left_kind.max(right_kind)),
+        (DataType::Logical(left_kind), DataType::Logical(right_kind)) => DataType::Logical(left_kind.max(right_kind)),
+        (DataType::Character(left_length), DataType::Character(right_length)) => {
+            DataType::Character(left_length.zip(right_length).map(|(left, right)| left.max(right)))
         }
         _ => return None,
     })

@@ -33,8 +33,10 @@ fn typed(
     shape: Option<&Shape>,
     depth: usize,
 ) -> GroupMember {
-    let dimension = |shape: &Shape, at: u8| shape.bounds.get(usize::from(at)).and_then(|one| one.lower.zip(one.upper));
-    let bounds = shape.map_or(Vec::new(), |shape| (0..shape.rank).map(|at| dimension(shape, at)).collect());
+    let dimension = |shape: &Shape, index: u8| {
+        shape.bounds.get(usize::from(index)).and_then(|bounds| bounds.lower.zip(bounds.upper))
+    };
+    let bounds = shape.map_or(Vec::new(), |shape| (0..shape.rank).map(|index| dimension(shape, index)).collect());
     let data_type = type_.and_then(data_type);
     let structure = type_.and_then(|type_| view.names().derived_type(type_.derived()?));
     let is_polymorphic = type_.is_some_and(|type_| matches!(type_.base, BaseType::Class(_)));
@@ -61,8 +63,8 @@ fn typed(
 /// Returns the components of a structure, unless some components are unknown or the type may have a user-defined input
 /// procedure. Such a procedure is required if there are pointer or allocatable components (Fortran 2023, 12.6.4.7).
 fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -> Option<Vec<GroupMember>> {
-    let is_plain = !structure.is_open && structure.parent.is_none() && structure.bindings.is_empty();
-    if !is_plain || limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) {
+    let has_known_components = !structure.is_open && structure.parent.is_none() && structure.bindings.is_empty();
+    if !has_known_components || limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) {
         return None;
     }
     let mut members = Vec::new();

@@ -38,22 +38,22 @@ impl FileMessages<'_> {
         quoted(self.text.bytes.get(range.clone()).unwrap_or_default())
     }
 
-    /// Reports a fault that the reader found. The message quotes `found`, or else the text of the range.
+    /// Reports a fault that the reader found. The message quotes `value_text`, or else the text of the range.
     pub(super) fn fault(
         self,
         group: &NamelistGroup,
         kind: &FactKind,
         range: &Range<usize>,
-        found: Option<&str>,
+        value_text: Option<&str>,
     ) -> Finding {
-        let (rule, message) = fault_message(kind, &found.map_or_else(|| self.written(range), str::to_owned));
+        let (rule, message) = fault_message(kind, &value_text.map_or_else(|| self.written(range), str::to_owned));
         let mut finding = Finding::new(rule, self.location(range), message);
         kind.subject().into_iter().for_each(|name| finding.concerns(name));
         if let FactKind::NotAValue(name, _) | FactKind::Subscript(name, _) | FactKind::Overflows(name, ..) = kind
             && let Some(member) = group.member(&name.split('%').collect::<Vec<_>>())
         {
-            let place = member.declaration.as_ref().map_or(String::new(), |range| format!(" ({range})"));
-            finding.remark(format!("'{name}' is {}{place}", member.full_type()));
+            let location = member.declaration.as_ref().map_or(String::new(), |range| format!(" ({range})"));
+            finding.remark(format!("'{name}' is {}{location}", member.full_type()));
         }
         if let FactKind::NotAValue(_, Some(DataType::Character(_))) = kind {
             finding.help("enclose the string in quotes");
@@ -84,36 +84,39 @@ impl FileMessages<'_> {
         entry: &OutlineAssignment,
     ) -> Finding {
         let path = entry.path();
-        let known = (1..path.len()).take_while(|&length| group.member(&path[..length]).is_some()).count();
-        let (unknown, parent) = (&entry.names[known], group.member(&path[..known]));
+        let known_length = (1..path.len()).take_while(|&length| group.member(&path[..length]).is_some()).count();
+        let (unknown, parent) = (&entry.names[known_length], group.member(&path[..known_length]));
         let range = entry.range.start..unknown.range.end;
         let (rule, message) = fault_message(&FactKind::UnknownName(group.name.clone(), None), &self.written(&range));
         let mut finding = Finding::new(rule, self.location(&range), message);
-        finding.concerns(&path[..=known].join("%"));
+        finding.concerns(&path[..=known_length].join("%"));
         finding.concerns(&group.name);
-        let owners = catalogue.groups().iter().filter(|other| parent.is_none() && other.member(&path[..1]).is_some());
-        let mut owners: Vec<String> = owners.map(|other| format!("'{}'", other.name)).collect();
+        let owners =
+            catalogue.groups().iter().filter(|candidate| parent.is_none() && candidate.member(&path[..1]).is_some());
+        let mut owners: Vec<String> = owners.map(|owner| format!("'{}'", owner.name)).collect();
         owners.dedup();
         let siblings = parent.map_or(&group.members, |parent| &parent.components);
         if owners.len() > MAX_OTHER_GROUPS {
             finding.remark(format!("It belongs to {} other groups, such as {}", owners.len(), owners[0]));
         } else if !owners.is_empty() {
             finding.remark(format!("It belongs to the group {}", owners.join(" or ")));
-        } else if let Some(name) = nearest_name(&unknown.text, &mut siblings.iter().map(|one| one.spelling.as_str())) {
+        } else if let Some(name) =
+            nearest_name(&unknown.text, &mut siblings.iter().map(|sibling| sibling.spelling.as_str()))
+        {
             finding.replace(self.location(&unknown.range), name);
         }
         finding.remark(format!("The group is declared at {}", group.declaration));
         with_read(finding, group)
     }
 
-    /// Reports a string without a closing quote. `fails` is true if the string makes the READ fail, and the finding is
+    /// Reports a string without a closing quote. `is_fatal` is true if the string makes the READ fail, and the finding is
     /// then an error.
-    pub(super) fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
+    pub(super) fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, is_fatal: bool) -> Finding {
         let name = entry.path().join("%");
         let message = format!("The string for '{name}' has no closing quote");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
         finding.concerns(&name);
-        if !fails {
+        if !is_fatal {
             finding.lower(InputReason::RunawayString);
         }
         finding.help("close the string, and double any quote inside it");
@@ -149,7 +152,8 @@ impl FileMessages<'_> {
         let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
         let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
         finding.concerns(&group.name.text);
-        if let Some(name) = nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|one| one.name.as_str()))
+        if let Some(name) =
+            nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|candidate| candidate.name.as_str()))
         {
             finding.replace(location, name);
         }
@@ -157,13 +161,18 @@ impl FileMessages<'_> {
     }
 
     /// Reports a namelist variable that the program uses although neither the file nor the program sets it.
-    pub(super) fn undefined_variable(self, group: &OutlineGroup, member: &GroupMember, used: &CodeRange) -> Finding {
+    pub(super) fn undefined_variable(
+        self,
+        group: &OutlineGroup,
+        member: &GroupMember,
+        use_site: &CodeRange,
+    ) -> Finding {
         let message =
             format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);
         let mut finding = Finding::new(&rules::NAMELIST_VARIABLE_UNDEFINED, self.location(&group.name.range), message);
         finding.concerns(&member.spelling);
         finding.concerns(&group.name.text);
-        finding.remark(format!("The program uses the variable at {used}"));
+        finding.remark(format!("The program uses the variable at {use_site}"));
         finding
     }
 }

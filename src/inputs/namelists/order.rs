@@ -27,10 +27,10 @@ pub(super) fn certain_from(tree: &Tree, first: StatementId) -> Vec<StatementId> 
     let statements = (first.index()..=tree.units[unit].last.index()).map(StatementId::new);
     let statements: Vec<StatementId> = statements.filter(|&id| tree.unit_of[id] == Some(unit)).collect();
     let (jumps, is_nested) = (Jumps::new(tree, &statements), enclosing(tree, first).is_some());
-    let (mut certain, mut skipped_until) = (Vec::new(), first);
+    let (mut certain_uses, mut skipped_until) = (Vec::new(), first);
     for id in statements {
         if id >= skipped_until && is_in_block_of(tree, first, id) {
-            certain.push(id);
+            certain_uses.push(id);
         }
         let kind = tree.statements[id].kind.executed();
         let may_leave =
@@ -42,5 +42,5 @@ pub(super) fn certain_from(tree: &Tree, first: StatementId) -> Vec<StatementId> 
             skipped_until = jumps.targets(id).fold(skipped_until, Ord::max);
         }
     }
-    certain
+    certain_uses
 }

@@ -64,16 +64,16 @@ impl NamelistOutline {
     pub fn new(text: &[u8]) -> Self {
         let scanner = OutlineScanner { text };
         let mut groups = Vec::new();
-        let mut at = if text.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
-        while at < text.len() {
-            at = scanner.skip_blanks(at);
-            match scanner.group_name(at) {
+        let mut offset = if text.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
+        while offset < text.len() {
+            offset = scanner.skip_blanks(offset);
+            match scanner.group_name(offset) {
                 Some(name) => {
                     let group = scanner.group(name);
-                    at = group.range.end;
+                    offset = group.range.end;
                     groups.push(group);
                 }
-                None => at = scanner.line_end(at) + 1,
+                None => offset = scanner.line_end(offset) + 1,
             }
         }
         NamelistOutline { groups }
@@ -87,114 +87,114 @@ struct OutlineScanner<'t> {
 }
 
 impl OutlineScanner<'_> {
-    fn byte(self, at: usize) -> Option<u8> {
-        self.text.get(at).copied()
+    fn byte(self, offset: usize) -> Option<u8> {
+        self.text.get(offset).copied()
     }
 
-    /// Returns the offset of the first byte from `at` on that fails a test, or the end of the text.
-    fn skip(self, at: usize, test: fn(u8) -> bool) -> usize {
-        at + self.text.iter().skip(at).take_while(|&&byte| test(byte)).count()
+    /// Returns the offset of the first byte from `offset` on that fails a test, or the end of the text.
+    fn skip(self, offset: usize, test: fn(u8) -> bool) -> usize {
+        offset + self.text.iter().skip(offset).take_while(|&&byte| test(byte)).count()
     }
 
-    fn skip_blanks(self, at: usize) -> usize {
-        self.skip(at, is_blank)
+    fn skip_blanks(self, offset: usize) -> usize {
+        self.skip(offset, is_blank)
     }
 
-    fn line_end(self, at: usize) -> usize {
-        self.skip(at, |byte| byte != b'\n')
+    fn line_end(self, offset: usize) -> usize {
+        self.skip(offset, |byte| byte != b'\n')
     }
 
-    fn starts_line(self, at: usize) -> bool {
-        self.text[..at].iter().rev().find(|&&byte| !is_blank(byte)).is_none_or(|&byte| byte == b'\n')
+    fn starts_line(self, offset: usize) -> bool {
+        self.text[..offset].iter().rev().find(|&&byte| !is_blank(byte)).is_none_or(|&byte| byte == b'\n')
     }
 
-    fn name(self, at: usize) -> Option<OutlineName> {
-        self.byte(at).filter(|&byte| byte.is_ascii_alphabetic() || byte == b'_')?;
-        let range = at..self.skip(at, |byte| byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$');
+    fn name(self, offset: usize) -> Option<OutlineName> {
+        self.byte(offset).filter(|&byte| byte.is_ascii_alphabetic() || byte == b'_')?;
+        let range = offset..self.skip(offset, |byte| byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$');
         Some(OutlineName { text: String::from_utf8_lossy(&self.text[range.clone()]).to_ascii_lowercase(), range })
     }
 
     /// Recognises `&name` or `$name`, other than `&end`.
-    fn group_name(self, at: usize) -> Option<OutlineName> {
-        self.byte(at).filter(|byte| matches!(byte, b'&' | b'$'))?;
-        self.name(at + 1).filter(|name| name.text != "end" && self.byte(name.range.end).is_none_or(ends_word))
+    fn group_name(self, offset: usize) -> Option<OutlineName> {
+        self.byte(offset).filter(|byte| matches!(byte, b'&' | b'$'))?;
+        self.name(offset + 1).filter(|name| name.text != "end" && self.byte(name.range.end).is_none_or(ends_word))
     }
 
     /// Recognises a group terminator such as `/` or `&end`, and returns the offset after it.
-    fn terminator(self, at: usize) -> Option<usize> {
-        match (self.byte(at)?, self.name(at + 1)) {
-            (b'/', _) => Some(at + 1),
+    fn terminator(self, offset: usize) -> Option<usize> {
+        match (self.byte(offset)?, self.name(offset + 1)) {
+            (b'/', _) => Some(offset + 1),
             (b'&' | b'$', Some(name)) => (name.text == "end").then_some(name.range.end),
             (b'&' | b'$', None) => {
-                let ends_line = matches!(self.byte(self.skip_blanks(at + 1)), None | Some(b'\n'));
-                (ends_line && self.starts_line(at)).then_some(at + 1)
+                let ends_line = matches!(self.byte(self.skip_blanks(offset + 1)), None | Some(b'\n'));
+                (ends_line && self.starts_line(offset)).then_some(offset + 1)
             }
             _ => None,
         }
     }
 
     fn group(self, name: OutlineName) -> OutlineGroup {
-        let (start, mut at) = (name.range.start - 1, name.range.end);
+        let (start, mut offset) = (name.range.start - 1, name.range.end);
         let (mut assignments, mut hash_comments) = (Vec::<OutlineAssignment>::new(), Vec::new());
-        while let Some(byte) = self.byte(at) {
-            if self.terminator(at).is_some() || (self.group_name(at).is_some() && self.starts_line(at)) {
+        while let Some(byte) = self.byte(offset) {
+            if self.terminator(offset).is_some() || (self.group_name(offset).is_some() && self.starts_line(offset)) {
                 break;
             } else if byte == b'!' {
-                at = self.line_end(at);
-            } else if byte == b'#' && self.starts_line(at) {
-                hash_comments.push(at..self.line_end(at));
-                at = self.line_end(at);
+                offset = self.line_end(offset);
+            } else if byte == b'#' && self.starts_line(offset) {
+                hash_comments.push(offset..self.line_end(offset));
+                offset = self.line_end(offset);
             } else if ends_word(byte) {
-                at += 1;
-            } else if let Some((names, end)) = self.designator(at) {
-                assignments.last_mut().into_iter().for_each(|previous| previous.range.end = at);
+                offset += 1;
+            } else if let Some((names, end)) = self.designator(offset) {
+                assignments.last_mut().into_iter().for_each(|previous| previous.range.end = offset);
                 assignments.push(OutlineAssignment {
                     names,
-                    range: at..end,
+                    range: offset..end,
                     values: Vec::new(),
                     unclosed_string: None,
                 });
-                at = end;
+                offset = end;
             } else {
-                let (end, unclosed_string) = self.value(at);
+                let (end, unclosed_string) = self.value(offset);
                 if let Some(assignment) = assignments.last_mut() {
-                    assignment.values.push(at..end);
+                    assignment.values.push(offset..end);
                     assignment.unclosed_string = assignment.unclosed_string.take().or(unclosed_string);
                 }
-                at = end;
+                offset = end;
             }
         }
-        assignments.last_mut().into_iter().for_each(|last| last.range.end = at);
-        let terminator = self.terminator(at).map(|end| at..end);
-        let range = start..terminator.as_ref().map_or(at, |terminator| terminator.end);
+        assignments.last_mut().into_iter().for_each(|last| last.range.end = offset);
+        let terminator = self.terminator(offset).map(|end| offset..end);
+        let range = start..terminator.as_ref().map_or(offset, |terminator| terminator.end);
         OutlineGroup { name, range, terminator, assignments, hash_comments }
     }
 
     /// Recognises a designator that is followed by `=`. Returns the names in the designator and the offset after the
     /// `=`.
-    fn designator(self, mut at: usize) -> Option<(Vec<OutlineName>, usize)> {
+    fn designator(self, mut offset: usize) -> Option<(Vec<OutlineName>, usize)> {
         let mut names = Vec::new();
         loop {
-            let name = self.name(at)?;
-            at = self.skip_blanks(name.range.end);
+            let name = self.name(offset)?;
+            offset = self.skip_blanks(name.range.end);
             names.push(name);
-            while self.byte(at) == Some(b'(') {
-                let closing = self.skip(at, |byte| !matches!(byte, b')' | b'=' | b'\n'));
-                at = self.skip_blanks(closing + usize::from(self.byte(closing) == Some(b')')));
+            while self.byte(offset) == Some(b'(') {
+                let closing = self.skip(offset, |byte| !matches!(byte, b')' | b'=' | b'\n'));
+                offset = self.skip_blanks(closing + usize::from(self.byte(closing) == Some(b')')));
             }
-            if self.byte(at) != Some(b'%') {
-                let sign = self.skip(at, |byte| byte.is_ascii_whitespace());
+            if self.byte(offset) != Some(b'%') {
+                let sign = self.skip(offset, |byte| byte.is_ascii_whitespace());
                 return (self.byte(sign) == Some(b'=')).then_some((names, sign + 1));
             }
-            at += 1;
+            offset += 1;
         }
     }
 
-    /// Returns the offset after the value that starts at `at`. A value is at least one byte long. If the value is an
+    /// Returns the offset after the value that starts at `offset`. A value is at least one byte long. If the value is an
     /// unclosed string, also returns the string's range.
-    fn value(self, at: usize) -> (usize, Option<Range<usize>>) {
-        let digits_end = self.skip(at, |byte| byte.is_ascii_digit());
-        let start = if digits_end > at && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { at };
+    fn value(self, offset: usize) -> (usize, Option<Range<usize>>) {
+        let digits_end = self.skip(offset, |byte| byte.is_ascii_digit());
+        let start = if digits_end > offset && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { offset };
         let word_end = |from| self.skip(from, |byte| !ends_word(byte));
         match self.byte(start) {
             Some(quote @ (b'\'' | b'"')) => match self.string_end(start, quote) {

@@ -49,10 +49,10 @@ impl GroupMatch<'_> {
     /// Reads the group.
     pub(super) fn read(&self) -> GroupReading {
         let variables = self.declared.variables();
-        let mut reading = GroupReading::default();
+        let mut interpretation = GroupReading::default();
         let mut copy = self.filtered_copy();
         for assignment in self.written.assignments.iter().filter(|assignment| !self.is_checkable(assignment)) {
-            reading.skipped_values += assignment.values.len();
+            interpretation.skipped_values += assignment.values.len();
             self.blank(&mut copy, &assignment.range);
         }
         let mut closed_later = None;
@@ -60,29 +60,31 @@ impl GroupMatch<'_> {
             let Some(string) = &assignment.unclosed_string else { continue };
             // The next quote may happen to close the string in a way that the runtime accepts.
             let outcome = self.scan(&copy, &variables, &mut |_| {});
-            let fails = outcome.fails.is_some() || outcome.end != GroupEnd::Complete;
-            reading.faults.push((Some(index), self.messages.unclosed_string(assignment, string, fails)));
+            let is_fatal = outcome.fails.is_some() || outcome.end != GroupEnd::Complete;
+            interpretation.faults.push((Some(index), self.messages.unclosed_string(assignment, string, is_fatal)));
             self.blank(&mut copy, &assignment.range);
-            closed_later = closed_later.or((!fails).then_some(index));
+            closed_later = closed_later.or((!is_fatal).then_some(index));
         }
         let line_ends = memchr::memchr_iter(b'\n', &copy).map(|line_feed| line_feed + 1);
         let line_starts: Vec<usize> = std::iter::once(0).chain(line_ends).collect();
-        let offset = |place: DataPosition| {
-            let line_start = line_starts.get(place.line as usize - 1).map_or(copy.len(), |start| *start);
-            (self.written.range.start + line_start + place.column as usize - 1).min(self.written.range.end)
+        let offset = |position: DataPosition| {
+            let line_start = line_starts.get(position.line as usize - 1).map_or(copy.len(), |start| *start);
+            (self.written.range.start + line_start + position.column as usize - 1).min(self.written.range.end)
         };
-        self.scan(&copy, &variables, &mut |event| self.record(&event, &variables, &offset, &mut reading));
+        self.scan(&copy, &variables, &mut |event| self.record(&event, &variables, &offset, &mut interpretation));
         // If the runtime accepts the string, the assignments after it may be part of the string.
-        for (_, finding) in
-            reading.faults.iter_mut().filter(|(index, _)| closed_later.is_some_and(|it| *index > Some(it)))
+        for (_, finding) in interpretation
+            .faults
+            .iter_mut()
+            .filter(|(index, _)| closed_later.is_some_and(|string_index| *index > Some(string_index)))
         {
             finding.lower(InputReason::InsideString);
         }
-        reading
+        interpretation
     }
 
-    fn scan(&self, copy: &[u8], variables: &[NamelistVariable], meet: &mut dyn FnMut(NamelistEvent)) -> GroupRead {
-        read_group(&mut Cursor::new(copy), &self.written.name.text, variables, self.decimal_comma, meet)
+    fn scan(&self, copy: &[u8], variables: &[NamelistVariable], on_event: &mut dyn FnMut(NamelistEvent)) -> GroupRead {
+        read_group(&mut Cursor::new(copy), &self.written.name.text, variables, self.decimal_comma, on_event)
     }
 
     /// Returns a copy of the group's text for the reader. `#` comments are replaced by blanks, as in a program that
@@ -107,8 +109,9 @@ impl GroupMatch<'_> {
     /// Returns whether enough is known about the declared variables to check an assignment.
     fn is_checkable(&self, assignment: &OutlineAssignment) -> bool {
         let path = assignment.path();
-        let known = (1..=path.len()).rev().find_map(|length| Some((length, self.declared.member(&path[..length])?)));
-        match known {
+        let declared_prefix =
+            (1..=path.len()).rev().find_map(|length| Some((length, self.declared.member(&path[..length])?)));
+        match declared_prefix {
             None => !self.declared.is_open,
             Some((length, member)) if length == path.len() => member.has_known_layout(),
             Some((_, member)) => member.data_type.is_some() || !member.components.is_empty(),
@@ -122,49 +125,55 @@ impl GroupMatch<'_> {
         event: &NamelistEvent,
         variables: &[NamelistVariable],
         offset: &dyn Fn(DataPosition) -> usize,
-        reading: &mut GroupReading,
+        interpretation: &mut GroupReading,
     ) {
         let assignments = &self.written.assignments;
-        let assignment_at = |at: usize| assignments.partition_point(|one| one.range.start <= at).checked_sub(1);
-        let range_at = |at: usize, length: usize| {
-            let values = assignment_at(at).map_or(&[][..], |index| &assignments[index].values);
-            let value = values.get(values.partition_point(|value| value.end <= at)).filter(|value| value.start <= at);
-            at..value.map_or(at + length, |value| value.end)
+        let assignment_at = |file_offset: usize| {
+            assignments.partition_point(|assignment| assignment.range.start <= file_offset).checked_sub(1)
         };
-        if let Some((place, found, kind)) = FactKind::of_event(event, &self.declared.name, variables) {
+        let range_at = |start: usize, length: usize| {
+            let values = assignment_at(start).map_or(&[][..], |index| &assignments[index].values);
+            let value =
+                values.get(values.partition_point(|value| value.end <= start)).filter(|value| value.start <= start);
+            start..value.map_or(start + length, |value| value.end)
+        };
+        if let Some((fault_position, text, kind)) = FactKind::of_event(event, &self.declared.name, variables) {
             // Repeated values that are left over are noticed only after the separator, at the next assignment.
-            let at = offset(place);
-            let index = assignment_at(if found.is_empty() { at.saturating_sub(1) } else { at });
+            let fault_offset = offset(fault_position);
+            let index = assignment_at(if text.is_empty() { fault_offset.saturating_sub(1) } else { fault_offset });
             let assignment = index.map(|index| &assignments[index]);
             let finding = match (&kind, assignment) {
-                (FactKind::UnknownName(..), Some(assignment)) if assignment.range.start == at => {
+                (FactKind::UnknownName(..), Some(assignment)) if assignment.range.start == fault_offset => {
                     self.messages.unknown_variable(self.catalogue, self.declared, assignment)
                 }
-                (FactKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if found.is_empty() => {
-                    let repeated = values.iter().rfind(|value| value.start < at).map_or(at..at, Range::clone);
-                    self.messages.fault(self.declared, &kind, &repeated, Some(&found))
+                (FactKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if text.is_empty() => {
+                    let repeated = values
+                        .iter()
+                        .rfind(|value| value.start < fault_offset)
+                        .map_or(fault_offset..fault_offset, Range::clone);
+                    self.messages.fault(self.declared, &kind, &repeated, Some(&text))
                 }
-                _ => self.messages.fault(self.declared, &kind, &range_at(at, found.len()), Some(&found)),
+                _ => self.messages.fault(self.declared, &kind, &range_at(fault_offset, text.len()), Some(&text)),
             };
-            reading.faults.push((index, finding));
+            interpretation.faults.push((index, finding));
         } else if let NamelistEvent::Ignored(variable, fault) = event {
             let range = range_at(offset(fault.place), fault.text.len());
             let finding = self.messages.ignored_value(self.declared, &variables[*variable], &range);
-            reading.faults.push((assignment_at(range.start), finding));
+            interpretation.faults.push((assignment_at(range.start), finding));
         } else if let NamelistEvent::Value(element, Scanned::Value(field)) = event {
             let (variable, range) = (&variables[element.variable], range_at(offset(field.place), 0));
             let index = assignment_at(range.start);
-            let place = self.messages.position(range.start);
-            if field.loss.is_some() && reading.values.last().is_none_or(|previous| previous.place != place) {
+            let position = self.messages.position(range.start);
+            if field.loss.is_some() && interpretation.values.last().is_none_or(|previous| previous.place != position) {
                 let kind = FactKind::Overflows(variable.name.clone(), Some(variable.data_type), false);
-                reading.faults.push((index, self.messages.fault(self.declared, &kind, &range, None)));
+                interpretation.faults.push((index, self.messages.fault(self.declared, &kind, &range, None)));
             }
-            reading.values.push(GivenValue {
+            interpretation.values.push(GivenValue {
                 name: variable.name.clone(),
                 number: element.number,
                 substring: element.substring,
                 value: field.value.clone(),
-                place,
+                place: position,
                 range,
             });
         }

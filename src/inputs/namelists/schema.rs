@@ -15,9 +15,9 @@ use crate::expression::DataType;
 /// Builds the JSON Schema for the namelist files of a project.
 pub fn reference_schema(catalogue: &Catalogue) -> Value {
     let mut properties = Map::new();
-    for groups in catalogue.groups().chunk_by(|one, next| one.name == next.name) {
+    for groups in catalogue.groups().chunk_by(|previous, next| previous.name == next.name) {
         let schema = match groups {
-            [only] => group_schema(only),
+            [group] => group_schema(group),
             _ => json!({ "anyOf": groups.iter().map(group_schema).collect::<Vec<_>>() }),
         };
         properties.insert(groups[0].name.clone(), schema);
@@ -88,7 +88,7 @@ fn size(member: &GroupMember) -> Option<i64> {
 /// Returns the default value of a scalar as JSON, if that value is a literal constant.
 fn literal_default(member: &GroupMember) -> Option<Value> {
     let text = member.default.as_deref()?;
-    let is_kind = |kind: &str| kind.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    let is_kind = |kind: &str| kind.chars().all(|character| character.is_ascii_alphanumeric() || character == '_');
     let without_kind = text.split_once('_').filter(|(_, kind)| is_kind(kind)).map_or(text, |(value, _)| value);
     match member.data_type? {
         DataType::Integer(_) => without_kind.parse::<i64>().ok().map(Value::from),

@@ -46,7 +46,9 @@ impl FileUsage {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Unparsed(_) = statement.kind {
                 let text = String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_ascii_lowercase();
-                usage.defined.extend(text.split(|c: char| !c.is_alphanumeric() && c != '_').map(str::to_owned));
+                usage.defined.extend(
+                    text.split(|character: char| !character.is_alphanumeric() && character != '_').map(str::to_owned),
+                );
             }
             add_definitions(view, id, &mut symbols);
         }
@@ -61,13 +63,13 @@ impl FileUsage {
         // Code in another preprocessor branch is not certainly executed.
         let units = if view.configuration().is_primary() { tree.executable_units() } else { Vec::new() };
         for unit in units {
-            let certain = certain_from(tree, tree.units[unit].first);
+            let certain_statements = certain_from(tree, tree.units[unit].first);
             let name = tree.unit_name(unit).filter(|_| tree.units[unit].kind != UnitKind::MainProgram);
             let is_wanted = |symbol| resolved.symbol(symbol).use_associated && !symbols.contains(&symbol);
             usage.procedures.push(ProcedureUsage {
                 name: name.map(|name| tree.names.text(name).to_owned()),
-                calls: certain.iter().filter_map(|&id| callee(view, id)).collect(),
-                uses: uses(view, &certain, &is_wanted),
+                calls: certain_statements.iter().filter_map(|&id| callee(view, id)).collect(),
+                uses: uses(view, &certain_statements, &is_wanted),
             });
         }
         usage
@@ -88,18 +90,21 @@ impl<'f> ProgramUsage<'f> {
         let mut by_name: FxHashMap<&str, Option<&ProcedureUsage>> = FxHashMap::default();
         for procedure in files.iter().flat_map(|file| &file.procedures) {
             match &procedure.name {
-                Some(name) => _ = by_name.entry(name).and_modify(|known| *known = None).or_insert(Some(procedure)),
+                Some(name) => _ = by_name.entry(name).and_modify(|entry| *entry = None).or_insert(Some(procedure)),
                 None => pending.push(procedure),
             }
         }
-        let mut used = FxHashMap::default();
+        let mut first_uses = FxHashMap::default();
         while let Some(procedure) = pending.pop() {
             for (name, range) in &procedure.uses {
-                used.entry(name.as_str()).or_insert(range);
+                first_uses.entry(name.as_str()).or_insert(range);
             }
             pending.extend(procedure.calls.iter().rev().filter_map(|callee| by_name.remove(callee.as_str())?));
         }
-        ProgramUsage { defined: files.iter().flat_map(|file| &file.defined).map(String::as_str).collect(), used }
+        ProgramUsage {
+            defined: files.iter().flat_map(|file| &file.defined).map(String::as_str).collect(),
+            used: first_uses,
+        }
     }
 
     /// Returns a use of `variable` that is certainly executed, provided that only a namelist READ may define the

@@ -17,123 +17,126 @@ pub(crate) fn slice(steps: &mut Vec<Step>) {
     prune(steps);
 }
 
-fn mention(expression: &DataExpression, wanted: &mut Wanted) {
+fn mention(expression: &DataExpression, live_variables: &mut Wanted) {
     expression.variables(&mut |variable| {
-        wanted.insert(variable);
+        live_variables.insert(variable);
     });
 }
 
-/// Adds to `wanted` the variables that the steps use to compute the variables already in `wanted`. Returns whether any
+/// Adds to `live_variables` the variables that the steps use to compute the variables already in `live_variables`. Returns whether any
 /// step must stay in the reading plan.
-fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
-    let mut matters = false;
+fn want_all(steps: &[Step], live_variables: &mut Wanted) -> bool {
+    let mut is_needed = false;
     for step in steps.iter().rev() {
-        let has_parts = step.parts().into_iter().fold(false, |has, part| want_all(part, wanted) | has);
-        matters |= want(step, has_parts, wanted);
+        let has_parts = step
+            .parts()
+            .into_iter()
+            .fold(false, |has_needed_part, part| want_all(part, live_variables) | has_needed_part);
+        is_needed |= want(step, has_parts, live_variables);
     }
-    matters
+    is_needed
 }
 
 /// Like `want_all`, for one step without its nested steps. `has_parts` is true if a nested step must stay in the
 /// reading plan.
-fn want(step: &Step, has_parts: bool, wanted: &mut Wanted) -> bool {
+fn want(step: &Step, has_parts: bool, live_variables: &mut Wanted) -> bool {
     match step {
-        Step::Read(read) => want_read(read, wanted),
-        Step::Set(place, value) if variable_of(place).is_some_and(|it| wanted.contains(&it)) => {
-            mention(place, wanted);
-            mention(value, wanted);
+        Step::Read(read) => want_read(read, live_variables),
+        Step::Set(target, value) if variable_of(target).is_some_and(|variable| live_variables.contains(&variable)) => {
+            mention(target, live_variables);
+            mention(value, live_variables);
         }
-        Step::Allocate(variable, bounds) if wanted.contains(variable) => {
-            bounds.iter().flatten().for_each(|it| mention(it, wanted))
+        Step::Allocate(variable, bounds) if live_variables.contains(variable) => {
+            bounds.iter().flatten().for_each(|bound| mention(bound, live_variables))
         }
-        Step::Either(branches) if has_parts => branches.iter().for_each(|branch| mention(&branch.when, wanted)),
+        Step::Either(branches) if has_parts => branches.iter().for_each(|branch| mention(&branch.when, live_variables)),
         Step::Set(..) | Step::Allocate(..) | Step::Either(_) => return false,
-        Step::Forget(variables) => return variables.iter().any(|it| wanted.contains(it)),
+        Step::Forget(variables) => return variables.iter().any(|variable| live_variables.contains(variable)),
         Step::Repeat(repeat) => {
             if let Some(count) = &repeat.count {
-                mention(&count.lower, wanted);
-                mention(&count.upper, wanted);
+                mention(&count.lower, live_variables);
+                mention(&count.upper, live_variables);
             }
         }
-        Step::Exit(when, _) | Step::Cycle(when, _) => mention(when, wanted),
+        Step::Exit(condition, _) | Step::Cycle(condition, _) => mention(condition, live_variables),
         Step::Block(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => {}
     }
     true
 }
 
-fn want_read(read: &ReadStep, wanted: &mut Wanted) {
-    read.needs.iter().for_each(|need| mention(&need.condition, wanted));
-    read.items.iter().for_each(|item| want_item(item, wanted));
+fn want_read(read: &ReadStep, live_variables: &mut Wanted) {
+    read.needs.iter().for_each(|requirement| mention(&requirement.condition, live_variables));
+    read.items.iter().for_each(|item| want_item(item, live_variables));
     if let PlannedForm::Namelist(_, variables) = &read.form {
-        wanted.extend(variables.iter().map(|it| it.variable));
+        live_variables.extend(variables.iter().map(|member| member.variable));
     }
 }
 
-fn want_item(item: &PlanItem, wanted: &mut Wanted) {
+fn want_item(item: &PlanItem, live_variables: &mut Wanted) {
     match item {
-        PlanItem::Value(place, _) => mention(place, wanted),
+        PlanItem::Value(reference, _) => mention(reference, live_variables),
         PlanItem::Loop(_, lower, upper, step, items) => {
-            [lower, upper, step].into_iter().for_each(|it| mention(it, wanted));
-            items.iter().for_each(|item| want_item(item, wanted));
+            [lower, upper, step].into_iter().for_each(|expression| mention(expression, live_variables));
+            items.iter().for_each(|item| want_item(item, live_variables));
         }
         PlanItem::Unknown(_) => {}
     }
 }
 
 /// Removes each plan step that defines no variable needed by a later step. The steps are visited in reverse order.
-fn keep(steps: &mut Vec<Step>, wanted: &mut Wanted) {
+fn keep(steps: &mut Vec<Step>, live_variables: &mut Wanted) {
     steps.reverse();
     steps.retain_mut(|step| {
         match step {
             // Each iteration can follow any other.
             Step::Repeat(repeat) => loop {
-                let before = wanted.len();
-                want_all(&repeat.of, wanted);
-                if wanted.len() == before {
+                let before = live_variables.len();
+                want_all(&repeat.of, live_variables);
+                if live_variables.len() == before {
                     break;
                 }
             },
-            Step::Forget(variables) => variables.retain(|it| wanted.contains(it)),
+            Step::Forget(variables) => variables.retain(|variable| live_variables.contains(variable)),
             _ => {}
         }
-        step.parts_mut().into_iter().for_each(|part| keep(part, wanted));
-        want(step, step.parts().iter().any(|part| !part.is_empty()), wanted)
+        step.parts_mut().into_iter().for_each(|part| keep(part, live_variables));
+        want(step, step.parts().iter().any(|part| !part.is_empty()), live_variables)
     });
     steps.reverse();
 }
 
 /// Removes from each `Step::Forget` the variables that are already unknown.
-fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
+fn forget_once(steps: &mut Vec<Step>, known_variables: &mut Wanted) {
     steps.retain_mut(|step| {
         if let Step::Forget(variables) = step {
-            variables.retain(|it| known.remove(it));
+            variables.retain(|variable| known_variables.remove(variable));
             return !variables.is_empty();
         }
-        add_defined(step, known);
-        step.parts_mut().into_iter().for_each(|part| forget_once(part, &mut known.clone()));
+        add_defined(step, known_variables);
+        step.parts_mut().into_iter().for_each(|part| forget_once(part, &mut known_variables.clone()));
         true
     });
 }
 
-/// Adds to `found` the variables that a plan step or its nested steps may define. The result is an over-approximation.
-fn add_defined(step: &Step, found: &mut Wanted) {
+/// Adds to `definitions` the variables that a plan step or its nested steps may define. The result is an over-approximation.
+fn add_defined(step: &Step, definitions: &mut Wanted) {
     match step {
-        Step::Set(place, _) => found.extend(variable_of(place)),
-        Step::Read(read) => want_read(read, found),
-        Step::Repeat(repeat) => found.extend(repeat.count.as_ref().map(|count| count.variable)),
+        Step::Set(target, _) => definitions.extend(variable_of(target)),
+        Step::Read(read) => want_read(read, definitions),
+        Step::Repeat(repeat) => definitions.extend(repeat.count.as_ref().map(|count| count.variable)),
         _ => {}
     }
-    step.parts().into_iter().flatten().for_each(|step| add_defined(step, found));
+    step.parts().into_iter().flatten().for_each(|step| add_defined(step, definitions));
 }
 
 /// Converts a branch that contains only an `Exit` or a `Cycle` to a single conditional jump. Returns `None` for any
 /// other step.
 fn only_jump(step: &Step) -> Option<Step> {
     let Step::Either(branches) = step else { return None };
-    let [Branch { when, of }] = branches.as_slice() else { return None };
-    match of.as_slice() {
-        [Step::Exit(inner, level)] => Some(Step::Exit(when.clone().and(inner.clone()), *level)),
-        [Step::Cycle(inner, level)] => Some(Step::Cycle(when.clone().and(inner.clone()), *level)),
+    let [Branch { when: condition, of: body }] = branches.as_slice() else { return None };
+    match body.as_slice() {
+        [Step::Exit(inner, level)] => Some(Step::Exit(condition.clone().and(inner.clone()), *level)),
+        [Step::Cycle(inner, level)] => Some(Step::Cycle(condition.clone().and(inner.clone()), *level)),
         _ => None,
     }
 }
@@ -152,9 +155,9 @@ fn prune(steps: &mut Vec<Step>) {
     for step in steps.iter_mut() {
         step.parts_mut().into_iter().for_each(prune);
         match step {
-            Step::Repeat(Repeat { of, .. }) => drop_last_jump(of, |step| matches!(step, Step::Cycle(_, 1))),
-            Step::Block(of) => drop_last_jump(of, |step| matches!(step, Step::Exit(_, 1))),
-            Step::Either(branches) => while branches.pop_if(|it| it.of.is_empty()).is_some() {},
+            Step::Repeat(Repeat { of: body, .. }) => drop_last_jump(body, |step| matches!(step, Step::Cycle(_, 1))),
+            Step::Block(body) => drop_last_jump(body, |step| matches!(step, Step::Exit(_, 1))),
+            Step::Either(branches) => while branches.pop_if(|branch| branch.of.is_empty()).is_some() {},
             _ => {}
         }
     }
@@ -165,8 +168,8 @@ fn prune(steps: &mut Vec<Step>) {
     }
     steps.retain(|step| match step {
         Step::Either(branches) => !branches.is_empty(),
-        Step::Block(of) => !of.is_empty(),
-        Step::Exit(when, _) | Step::Cycle(when, _) => !when.is_logical(false),
+        Step::Block(body) => !body.is_empty(),
+        Step::Exit(condition, _) | Step::Cycle(condition, _) => !condition.is_logical(false),
         _ => true,
     });
     if let Some(end) = steps.iter().position(Step::is_jump) {

@@ -115,7 +115,7 @@ impl Step {
     /// Returns whether the step always jumps, so that control never reaches the next step.
     pub(crate) fn is_jump(&self) -> bool {
         match self {
-            Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),
+            Step::Exit(condition, _) | Step::Cycle(condition, _) => condition.is_logical(true),
             Step::Lost(_) => true,
             _ => false,
         }
@@ -125,8 +125,8 @@ impl Step {
     pub fn parts(&self) -> Vec<&[Step]> {
         match self {
             Step::Read(read) => {
-                let caught = [&read.end, &read.error].into_iter().flatten();
-                caught.filter_map(Caught::steps).chain(std::iter::once(read.then.as_slice())).collect()
+                let handlers = [&read.end, &read.error].into_iter().flatten();
+                handlers.filter_map(Caught::steps).chain(std::iter::once(read.then.as_slice())).collect()
             }
             Step::Repeat(repeat) => vec![&repeat.of],
             Step::Block(steps) => vec![steps],
@@ -148,8 +148,8 @@ impl Step {
     pub fn parts_mut(&mut self) -> Vec<&mut Vec<Step>> {
         match self {
             Step::Read(read) => {
-                let caught = [&mut read.end, &mut read.error].into_iter().flatten();
-                caught.filter_map(Caught::steps_mut).chain(std::iter::once(&mut read.then)).collect()
+                let handlers = [&mut read.end, &mut read.error].into_iter().flatten();
+                handlers.filter_map(Caught::steps_mut).chain(std::iter::once(&mut read.then)).collect()
             }
             Step::Repeat(repeat) => vec![&mut repeat.of],
             Step::Block(steps) => vec![steps],

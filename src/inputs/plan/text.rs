@@ -34,7 +34,7 @@ pub fn plan_text(plan: &Plan) -> String {
     }
     if out.is_empty() {
         out = match first_lost(&plan.steps) {
-            Some(at) => format!("the input is unknown: cannot analyse {}\n", place(plan, at)),
+            Some(site) => format!("the input is unknown: cannot analyse {}\n", place(plan, site)),
             None => "nothing is read\n".to_owned(),
         };
         not_given(plan, &mut out);
@@ -51,38 +51,38 @@ fn not_given(plan: &Plan, out: &mut String) {
     if count == 0 {
         return;
     }
-    let more = if count > MAX_NAMED { format!(" and {} more", count - MAX_NAMED) } else { String::new() };
-    let _ = writeln!(out, "  procedures without source: {}{more}", names[..count.min(MAX_NAMED)].join(", "));
+    let suffix = if count > MAX_NAMED { format!(" and {} more", count - MAX_NAMED) } else { String::new() };
+    let _ = writeln!(out, "  procedures without source: {}{suffix}", names[..count.min(MAX_NAMED)].join(", "));
 }
 
 /// Returns whether any step, including nested ones, satisfies a predicate.
-fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
-    steps.iter().any(|step| is_so(step) || step.parts().into_iter().any(|steps| any(steps, is_so)))
+fn any(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
+    steps.iter().any(|step| predicate(step) || step.parts().into_iter().any(|steps| any(steps, predicate)))
 }
 
 /// The maximum number of consecutive conditional exits that are printed individually. The limit applies to exits that
 /// do not depend on the file's content. For a longer sequence, only the number of exits is printed.
 const MAX_ENDS: usize = 2;
 
-/// Adds to `found` the variables that the steps read from the input file `file`.
-fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<DataVariableId>) {
+/// Adds to `read_variables` the variables that the steps read from the input file `file`.
+fn add_variables(steps: &[Step], file: usize, read_variables: &mut FxHashSet<DataVariableId>) {
     for step in steps {
         if let Step::Read(read) = step
             && read.file == file
         {
-            read.items.iter().for_each(|item| add_item(item, found));
+            read.items.iter().for_each(|item| add_item(item, read_variables));
             if let PlannedForm::Namelist(_, variables) = &read.form {
-                found.extend(variables.iter().map(|of| of.variable));
+                read_variables.extend(variables.iter().map(|member| member.variable));
             }
         }
-        step.parts().into_iter().for_each(|steps| add_variables(steps, file, found));
+        step.parts().into_iter().for_each(|steps| add_variables(steps, file, read_variables));
     }
 }
 
-fn add_item(item: &PlanItem, found: &mut FxHashSet<DataVariableId>) {
+fn add_item(item: &PlanItem, read_variables: &mut FxHashSet<DataVariableId>) {
     match item {
-        PlanItem::Value(place, _) => found.extend(variable_of(place)),
-        PlanItem::Loop(.., items) => items.iter().for_each(|item| add_item(item, found)),
+        PlanItem::Value(reference, _) => read_variables.extend(variable_of(reference)),
+        PlanItem::Loop(.., items) => items.iter().for_each(|item| add_item(item, read_variables)),
         PlanItem::Unknown(_) => {}
     }
 }
@@ -110,25 +110,28 @@ fn has_lost(steps: &[Step]) -> bool {
 /// Returns the location of the first `Step::Lost`, after which the program's input is unknown.
 fn first_lost(steps: &[Step]) -> Option<PlanSite> {
     steps.iter().find_map(|step| {
-        if let Step::Lost(at) = step { Some(*at) } else { step.parts().into_iter().find_map(first_lost) }
+        if let Step::Lost(site) = step { Some(*site) } else { step.parts().into_iter().find_map(first_lost) }
     })
 }
 
 /// Returns whether two conditions require different values of the same expression.
-fn excludes(one: &DataExpression, other: &DataExpression) -> bool {
-    let values = |of: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
-        let parts = if let DataExpression::Or(parts) = of { parts.as_slice() } else { std::slice::from_ref(of) };
+fn excludes(left: &DataExpression, right: &DataExpression) -> bool {
+    let values = |condition: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
+        let parts =
+            if let DataExpression::Or(parts) = condition { parts.as_slice() } else { std::slice::from_ref(condition) };
         let value = |part: &DataExpression| match part {
-            DataExpression::Binary(DataOperator::Equal, of, value) => match value.as_ref() {
-                DataExpression::Constant(value) => Some((of.as_ref().clone(), value.clone())),
+            DataExpression::Binary(DataOperator::Equal, operand, value) => match value.as_ref() {
+                DataExpression::Constant(value) => Some((operand.as_ref().clone(), value.clone())),
                 _ => None,
             },
             _ => None,
         };
         parts.iter().map(value).collect()
     };
-    let Some((one, other)) = values(one).zip(values(other)) else { return false };
-    one.iter().all(|(of, value)| other.iter().all(|(same, another)| of == same && value != another))
+    let Some((left_cases, right_cases)) = values(left).zip(values(right)) else { return false };
+    left_cases.iter().all(|(operand, value)| {
+        right_cases.iter().all(|(other_operand, other_value)| operand == other_operand && value != other_value)
+    })
 }
 
 struct PlanWriter<'p> {
@@ -179,21 +182,21 @@ impl PlanWriter<'_> {
         })
     }
 
-    /// Prints plan steps. `is_followed` is true if a later step is relevant to the input file being printed.
-    fn steps(&mut self, steps: &[Step], is_followed: bool) {
+    /// Prints plan steps. `has_later_input` is true if a later step is relevant to the input file being printed.
+    fn steps(&mut self, steps: &[Step], has_later_input: bool) {
         let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
-        let (mut looked_at, mut skipped) = (0, 0);
+        let (mut scan_end, mut skipped) = (0, 0);
         for (index, step) in steps.iter().enumerate() {
-            let is_followed = is_followed || last.is_some_and(|last| index < last);
-            if is_followed && index >= looked_at {
+            let has_later_input = has_later_input || last.is_some_and(|last| index < last);
+            if has_later_input && index >= scan_end {
                 let counts: Vec<usize> = steps[index..].iter().map_while(|step| self.jumps_otherwise(step)).collect();
                 let count: usize = counts.iter().sum();
-                looked_at = index + counts.len();
+                scan_end = index + counts.len();
                 if count > MAX_ENDS {
-                    let goes_on = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
-                    let word = if any(&steps[index..looked_at], &goes_on) { "jump" } else { "end" };
+                    let is_jump = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
+                    let word = if any(&steps[index..scan_end], &is_jump) { "jump" } else { "end" };
                     self.line(&format!("may {word} ({count} conditions on other values)"));
-                    skipped = looked_at;
+                    skipped = scan_end;
                 }
             }
             if index < skipped {
@@ -201,27 +204,29 @@ impl PlanWriter<'_> {
             }
             let concerns = self.concerns(std::slice::from_ref(step));
             match step {
-                Step::Lost(at) => {
-                    self.line(&format!("further input is unknown: cannot analyse {}", place(self.plan, *at)))
+                Step::Lost(site) => {
+                    self.line(&format!("further input is unknown: cannot analyse {}", place(self.plan, *site)))
                 }
                 // For a step that does not read this file, only the loss of information matters.
                 step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("further input may be unknown"),
                 Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves(step) => {
                     self.once("file position may be unknown from here")
                 }
-                Step::Read(read) if read.file == self.file => self.read(read, is_followed),
-                Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, is_followed),
+                Step::Read(read) if read.file == self.file => self.read(read, has_later_input),
+                Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, has_later_input),
                 Step::Repeat(repeat) if concerns => {
                     self.is_begun = true;
                     self.repeat(repeat);
                 }
-                Step::Block(steps) if concerns => self.block("block", steps, is_followed),
-                Step::Either(branches) if concerns || is_followed && jumps(step) => self.either(branches, is_followed),
-                Step::Exit(when, level) if is_followed => {
-                    let word = if *level == 0 { "end".to_owned() } else { levels("exit", *level) };
-                    self.jump(&word, when);
+                Step::Block(steps) if concerns => self.block("block", steps, has_later_input),
+                Step::Either(branches) if concerns || has_later_input && jumps(step) => {
+                    self.either(branches, has_later_input)
                 }
-                Step::Cycle(when, level) if is_followed => self.jump(&levels("cycle", *level), when),
+                Step::Exit(condition, level) if has_later_input => {
+                    let word = if *level == 0 { "end".to_owned() } else { levels("exit", *level) };
+                    self.jump(&word, condition);
+                }
+                Step::Cycle(condition, level) if has_later_input => self.jump(&levels("cycle", *level), condition),
                 Step::Reopen(file) if *file == self.file && (self.depth > 1 || !self.out.is_empty()) => {
                     self.line("open")
                 }
@@ -239,27 +244,28 @@ impl PlanWriter<'_> {
         if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
             return None;
         }
-        let is_other = |when: &DataExpression| !when.mentions(&|variable| self.variables.contains(&variable));
+        let is_unrelated =
+            |condition: &DataExpression| !condition.mentions(&|variable| self.variables.contains(&variable));
         match step {
-            Step::Exit(when, _) | Step::Cycle(when, _) => is_other(when).then_some(1),
+            Step::Exit(condition, _) | Step::Cycle(condition, _) => is_unrelated(condition).then_some(1),
             Step::Either(branches) => {
                 let steps = branches.iter().flat_map(|branch| &branch.of);
                 let ends = steps.map(|step| self.jumps_otherwise(step)).sum::<Option<usize>>()?;
-                (ends == 0 || branches.iter().all(|branch| is_other(&branch.when))).then_some(ends)
+                (ends == 0 || branches.iter().all(|branch| is_unrelated(&branch.when))).then_some(ends)
             }
             _ => Some(0),
         }
     }
 
-    fn jump(&mut self, word: &str, when: &DataExpression) {
-        let condition = if when.is_logical(true) { String::new() } else { format!(" if {}", self.text(when)) };
+    fn jump(&mut self, word: &str, guard: &DataExpression) {
+        let condition = if guard.is_logical(true) { String::new() } else { format!(" if {}", self.text(guard)) };
         self.line(&format!("{word}{condition}"));
     }
 
-    fn block(&mut self, head: &str, steps: &[Step], is_followed: bool) {
+    fn block(&mut self, head: &str, steps: &[Step], has_later_input: bool) {
         self.line(&format!("{head} ["));
         self.depth += 1;
-        self.steps(steps, is_followed);
+        self.steps(steps, has_later_input);
         self.depth -= 1;
         self.line("]");
     }
@@ -281,25 +287,29 @@ impl PlanWriter<'_> {
         self.block(&format!("{count} ×"), &repeat.of, true);
     }
 
-    fn either(&mut self, branches: &[Branch], is_followed: bool) {
-        let says = |branch: &Branch| {
-            self.concerns(&branch.of) || has_lost(&branch.of) || is_followed && branch.of.iter().any(jumps)
+    fn either(&mut self, branches: &[Branch], has_later_input: bool) {
+        let is_relevant = |branch: &Branch| {
+            self.concerns(&branch.of) || has_lost(&branch.of) || has_later_input && branch.of.iter().any(jumps)
         };
         // An irrelevant branch is omitted if the later branches are for other values.
         let is_shown = |index: usize, branch: &Branch| {
-            let mut others = branches[index + 1..].iter().filter(|other| says(other));
-            says(branch) || !others.all(|it| excludes(&branch.when, &it.when))
+            let mut later_branches = branches[index + 1..].iter().filter(|later_branch| is_relevant(later_branch));
+            is_relevant(branch) || !later_branches.all(|later_branch| excludes(&branch.when, &later_branch.when))
         };
-        let shown: Vec<&Branch> =
-            branches.iter().enumerate().filter(|(index, it)| is_shown(*index, it)).map(|it| it.1).collect();
-        let (start, count) = (self.out.len(), shown.len());
-        for (index, branch) in shown.into_iter().enumerate() {
+        let visible_branches: Vec<&Branch> = branches
+            .iter()
+            .enumerate()
+            .filter(|(index, branch)| is_shown(*index, branch))
+            .map(|entry| entry.1)
+            .collect();
+        let (start, count) = (self.out.len(), visible_branches.len());
+        for (index, branch) in visible_branches.into_iter().enumerate() {
             let word = if index == 0 { "if" } else { "else if" };
             let head = match branch.when.is_logical(true) {
                 true => "else".to_owned(),
                 false => format!("{word} {}", self.text(&branch.when)),
             };
-            self.block(&head, &branch.of, is_followed);
+            self.block(&head, &branch.of, has_later_input);
         }
         // The branches are empty.
         if self.out[start..].lines().nth(2 * count).is_none() {
@@ -307,25 +317,26 @@ impl PlanWriter<'_> {
         }
     }
 
-    fn read(&mut self, read: &ReadStep, is_followed: bool) {
+    fn read(&mut self, read: &ReadStep, has_later_input: bool) {
         self.is_begun = true;
         let form = match &read.form {
             PlannedForm::List => "list".to_owned(),
             PlannedForm::Format(format) => format.clone(),
             PlannedForm::Namelist(group, _) => format!("&{group}"),
-            PlannedForm::Other(why) => format!("not analysed: {why} "),
+            PlannedForm::Other(reason) => format!("not analysed: {reason} "),
         };
         let mut head = format!("{form:<8} {}", place(self.plan, read.at));
-        for (word, caught) in [("end", &read.end), ("error", &read.error)] {
-            match caught {
+        for (word, handler) in [("end", &read.end), ("error", &read.error)] {
+            match handler {
                 Some(Caught::Fails(failure)) => {
                     let _ = write!(head, "  {word}: {}", self.failure(failure));
                 }
                 Some(Caught::Perhaps(steps)) => {
-                    let known = caught_word(steps, self.concerns(&read.then));
+                    let known_action = caught_word(steps, self.concerns(&read.then));
                     // It is unknown whether it continues or ends.
-                    let does = if matches!(known.as_str(), "goes on" | "end") { "caught" } else { &known };
-                    let _ = write!(head, "  {word}: {does}");
+                    let action =
+                        if matches!(known_action.as_str(), "goes on" | "end") { "caught" } else { &known_action };
+                    let _ = write!(head, "  {word}: {action}");
                 }
                 Some(Caught::Steps(steps)) => {
                     let _ = write!(head, "  {word}: {}", caught_word(steps, self.concerns(&read.then)));
@@ -337,21 +348,21 @@ impl PlanWriter<'_> {
         self.depth += 1;
         read.items.iter().for_each(|item| self.item(item));
         if let PlannedForm::Namelist(_, variables) = &read.form {
-            for of in variables {
-                let variable = &self.plan.variables[of.variable.index()];
+            for member in variables {
+                let variable = &self.plan.variables[member.variable.index()];
                 let shape = shape(&variable.bounds);
-                let type_ = variable.data_type.map_or("?".to_owned(), |it| it.to_string());
-                self.line(&format!("{:<24} {type_}", format!("{}{shape}", of.name)));
+                let type_ = variable.data_type.map_or("?".to_owned(), |data_type| data_type.to_string());
+                self.line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
             }
         }
-        for need in &read.needs {
-            let (condition, failure) = (self.text(&need.condition), self.failure(&need.failure));
-            let word = if need.is_approximate { "approx." } else { "needs" };
+        for requirement in &read.needs {
+            let (condition, failure) = (self.text(&requirement.condition), self.failure(&requirement.failure));
+            let word = if requirement.is_approximate { "approx." } else { "needs" };
             self.line(&format!("{word} {condition:<40}  {failure}"));
         }
         self.depth -= 1;
         if self.concerns(&read.then) {
-            self.block("if it was read", &read.then, is_followed);
+            self.block("if it was read", &read.then, has_later_input);
         }
     }
 
@@ -362,14 +373,14 @@ impl PlanWriter<'_> {
 
     fn item(&mut self, item: &PlanItem) {
         match item {
-            PlanItem::Value(place, of) => {
-                let place = self.place(place);
-                self.line(&format!("{place:<24} {of}"));
+            PlanItem::Value(reference, data_type) => {
+                let designator = self.place(reference);
+                self.line(&format!("{designator:<24} {data_type}"));
             }
             PlanItem::Loop(.., items) => match items.as_slice() {
-                [PlanItem::Value(place, of)] => {
-                    let (place, round) = (self.place(place), self.round(item));
-                    self.line(&format!("{place:<24} {of}  ({round})"));
+                [PlanItem::Value(reference, data_type)] => {
+                    let (designator, round) = (self.place(reference), self.round(item));
+                    self.line(&format!("{designator:<24} {data_type}  ({round})"));
                 }
                 // The parentheses show which index varies fastest.
                 _ => {
@@ -378,17 +389,17 @@ impl PlanWriter<'_> {
                     self.line(&format!("{:<24} {}", self.nested(item), types.join(", ")));
                 }
             },
-            PlanItem::Unknown(written) => self.line(&format!("{written:<24} ?")),
+            PlanItem::Unknown(text) => self.line(&format!("{text:<24} ?")),
         }
     }
 
     /// Formats the variable, element or section that an input item assigns. An array is shown with its bounds.
-    fn place(&self, place: &DataExpression) -> String {
-        let bounds = match place {
+    fn place(&self, reference: &DataExpression) -> String {
+        let bounds = match reference {
             DataExpression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
             _ => &[],
         };
-        format!("{}{}", self.text(place), shape(bounds))
+        format!("{}{}", self.text(reference), shape(bounds))
     }
 
     /// Formats the loop control of an implied DO, such as `i = 1, n`.
@@ -405,12 +416,12 @@ impl PlanWriter<'_> {
     /// Formats an implied DO as Fortran.
     fn nested(&self, item: &PlanItem) -> String {
         match item {
-            PlanItem::Value(place, _) => self.place(place),
+            PlanItem::Value(reference, _) => self.place(reference),
             PlanItem::Loop(.., items) => {
                 let items: Vec<String> = items.iter().map(|item| self.nested(item)).collect();
                 format!("({}, {})", items.join(", "), self.round(item))
             }
-            PlanItem::Unknown(written) => written.clone(),
+            PlanItem::Unknown(text) => text.clone(),
         }
     }
 }
@@ -419,8 +430,8 @@ impl PlanWriter<'_> {
 fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
     for item in items {
         match item {
-            PlanItem::Value(_, of) if types.last() == Some(&of.to_string()) => {}
-            PlanItem::Value(_, of) => types.push(of.to_string()),
+            PlanItem::Value(_, data_type) if types.last() == Some(&data_type.to_string()) => {}
+            PlanItem::Value(_, data_type) => types.push(data_type.to_string()),
             PlanItem::Loop(.., items) => add_types(items, types),
             PlanItem::Unknown(_) => types.push("?".to_owned()),
         }
@@ -444,9 +455,9 @@ fn levels(word: &str, level: usize) -> String {
 /// Returns the words that describe how the program handles the end of a file or a read error.
 fn caught_word(steps: &[Step], skips: bool) -> String {
     match steps.last() {
-        Some(Step::Exit(when, 0)) if when.is_logical(true) => "end".to_owned(),
-        Some(Step::Exit(when, level)) if when.is_logical(true) => levels("exit", *level),
-        Some(Step::Cycle(when, level)) if when.is_logical(true) => levels("cycle", *level),
+        Some(Step::Exit(condition, 0)) if condition.is_logical(true) => "end".to_owned(),
+        Some(Step::Exit(condition, level)) if condition.is_logical(true) => levels("exit", *level),
+        Some(Step::Cycle(condition, level)) if condition.is_logical(true) => levels("cycle", *level),
         Some(Step::Lost(_)) => "not known".to_owned(),
         _ if skips => "skips".to_owned(),
         _ => "goes on".to_owned(),

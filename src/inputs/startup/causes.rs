@@ -48,10 +48,10 @@ impl CauseFinder<'_> {
     /// Returns the conjunctions of tests that put `value` into the state `alarm`. Returns `None` for an integer that is
     /// not an error counter.
     fn part(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
-        if let Some(known) = self.known.get(&(value, alarm)) {
-            return known.clone();
+        if let Some(cached_causes) = self.known.get(&(value, alarm)) {
+            return cached_causes.clone();
         }
-        let whole = match alarm {
+        let whole_test = match alarm {
             Alarm::Is(true) => Some(value),
             Alarm::Is(false) => Some(builder.not(value)),
             Alarm::Positive => None,
@@ -59,9 +59,10 @@ impl CauseFinder<'_> {
         self.depth += 1;
         let causes = if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(builder, value, alarm) };
         self.depth -= 1;
-        let causes =
-            causes.filter(|it| !limits::exceeds!(it.len(), MAX_CAUSES)).or_else(|| Some(Rc::new(vec![vec![whole?]])));
-        if let Some(&message) = whole.and_then(|whole| self.messages.get(&whole)) {
+        let causes = causes
+            .filter(|causes| !limits::exceeds!(causes.len(), MAX_CAUSES))
+            .or_else(|| Some(Rc::new(vec![vec![whole_test?]])));
+        if let Some(&message) = whole_test.and_then(|test| self.messages.get(&test)) {
             for &test in causes.iter().flat_map(|causes| causes.iter()).filter_map(|cause| cause.last()) {
                 self.messages.entry(test).or_insert(message);
             }
@@ -71,7 +72,7 @@ impl CauseFinder<'_> {
     }
 
     fn split(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
-        let constant = |holds: bool| Some(Rc::new(if holds { vec![Vec::new()] } else { Vec::new() }));
+        let constant = |is_true: bool| Some(Rc::new(if is_true { vec![Vec::new()] } else { Vec::new() }));
         // A namelist variable is not a flag, even if the program sometimes overrides it.
         let (operation, operands) = builder.graph.parts(value).filter(|_| !builder.is_input(value))?;
         let operands = operands.to_vec();
@@ -116,12 +117,12 @@ impl CauseFinder<'_> {
                     self.part(builder, left, alarm)
                 }
                 (CONCATENATE, &[_, _, right]) => {
-                    self.part(builder, right, alarm).filter(|it| it.iter().any(Vec::is_empty))
+                    self.part(builder, right, alarm).filter(|causes| causes.iter().any(Vec::is_empty))
                 }
                 _ => None,
             },
-            (_, ValueOperation::Choice, &[condition, then, otherwise]) => {
-                let sides = [self.part(builder, then, alarm)?, self.part(builder, otherwise, alarm)?];
+            (_, ValueOperation::Choice, &[condition, then_value, else_value]) => {
+                let sides = [self.part(builder, then_value, alarm)?, self.part(builder, else_value, alarm)?];
                 let causes = either([condition, builder.not(condition)], sides);
                 // One counter may raise another.
                 let is_comparison = matches!(builder.graph.parts(condition), Some((ValueOperation::Binary(_), _)));
@@ -140,8 +141,9 @@ impl CauseFinder<'_> {
 /// from that side, unless the cause suffices on both sides.
 fn either(conditions: [SymbolicValue; 2], sides: [CauseList; 2]) -> CauseList {
     let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
-    let is_shared =
-        |cause: &Vec<SymbolicValue>| sides.iter().all(|side| side.iter().any(|it| it.is_empty() || it == cause));
+    let is_shared = |cause: &Vec<SymbolicValue>| {
+        sides.iter().all(|side| side.iter().any(|candidate| candidate.is_empty() || candidate == cause))
+    };
     // The earlier checks, which both sides share, come first.
     for cause in sides.iter().flat_map(|side| side.iter()).filter(|cause| is_shared(cause)) {
         if !causes.contains(cause) {

@@ -63,21 +63,28 @@ pub(super) struct FileEvaluation<'a> {
 impl<'a> FileEvaluation<'a> {
     /// Prepares the evaluation. With `is_promoted`, it models a build in which default reals have double precision.
     pub(super) fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup], is_promoted: bool) -> Self {
-        let named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
+        let groups_named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
         let files: FxHashSet<u32> =
-            program.reads.iter().filter(|it| !named(&it.group).is_empty()).map(|it| it.file).collect();
-        let sources = program.reads.iter().map(|read| match named(&read.group).as_slice() {
+            program.reads.iter().filter(|read| !groups_named(&read.group).is_empty()).map(|read| read.file).collect();
+        let sources = program.reads.iter().map(|read| match groups_named(&read.group).as_slice() {
             [group] => GroupSource::Given(group),
             [] if files.contains(&read.file) => GroupSource::Absent,
             _ => GroupSource::Unseen,
         });
-        let (layered, assumed, known) = Default::default();
-        let mut evaluation =
-            FileEvaluation { program, sources: sources.collect(), layered, assumed, hidden: None, known, is_promoted };
+        let (layered, assumed, cache) = Default::default();
+        let mut evaluation = FileEvaluation {
+            program,
+            sources: sources.collect(),
+            layered,
+            assumed,
+            hidden: None,
+            known: cache,
+            is_promoted,
+        };
         let mut is_read = FxHashSet::default();
         for (index, read) in program.reads.iter().enumerate() {
-            let is_given = matches!(evaluation.sources[index], GroupSource::Given(_));
-            if is_given && evaluation.all(&read.path) != Some(false) && is_read.insert(&read.group) {
+            let is_in_file = matches!(evaluation.sources[index], GroupSource::Given(_));
+            if is_in_file && evaluation.all(&read.path) != Some(false) && is_read.insert(&read.group) {
                 read.path.iter().for_each(|&condition| evaluation.assume(condition, true));
             }
         }
@@ -189,12 +196,13 @@ impl<'a> FileEvaluation<'a> {
         if matches!(self.sources[variable.read as usize], GroupSource::Absent) {
             return Some(previous.clone());
         }
-        let (group, given) = self.given(input)?;
+        let (group, values) = self.given(input)?;
         let mut elements = if group.is_complete { elements(previous).to_vec() } else { Vec::new() };
-        for value in given {
+        for value in values {
             let number = if variable.is_array { value.number? } else { 0 };
             if number < MAX_ELEMENTS {
-                let is_known = value.substring.is_none() && !self.hidden.is_some_and(|it| std::ptr::eq(it, value));
+                let is_known = value.substring.is_none()
+                    && !self.hidden.is_some_and(|hidden_value| std::ptr::eq(hidden_value, value));
                 elements.resize(elements.len().max(number + 1), None);
                 elements[number] = value.value.clone().filter(|_| is_known);
             }
@@ -212,9 +220,9 @@ impl<'a> FileEvaluation<'a> {
         }
         // The assumption that another group is read must not be the cause.
         let sources = std::mem::replace(&mut self.sources, vec![GroupSource::Unseen; self.program.reads.len()]);
-        let known = std::mem::take(&mut self.known);
+        let saved_cache = std::mem::take(&mut self.known);
         let depends_on_file = self.all(path).is_none();
-        (self.sources, self.known) = (sources, known);
+        (self.sources, self.known) = (sources, saved_cache);
         depends_on_file.then_some(InputReason::SwitchedOff)
     }
 
@@ -257,11 +265,11 @@ impl<'a> FileEvaluation<'a> {
             return None;
         }
         let mut is_reached = self.all(&[condition.doubt]) == Some(false);
-        for &likely in &condition.likely {
-            match self.all(&[likely]) {
+        for &likely_test in &condition.likely {
+            match self.all(&[likely_test]) {
                 Some(true) => {}
                 // The switch of a package is often in another file, and is usually off.
-                None if !self.depends_on_unseen_group(likely) => is_reached = false,
+                None if !self.depends_on_unseen_group(likely_test) => is_reached = false,
                 Some(false) | None => return None,
             }
         }
@@ -274,7 +282,7 @@ impl<'a> FileEvaluation<'a> {
         let default = default().map(|input| (input, None));
         let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
         let (program, (group, _)) = (self.program, self.given(input)?);
-        let doubt = if condition.consequence == Consequence::NegativeExtent {
+        let reason = if condition.consequence == Consequence::NegativeExtent {
             Some(InputReason::EmptyAllocation)
         } else if is_reached {
             self.layered.contains(group.name.as_str()).then_some(InputReason::MayBeReplaced)
@@ -283,7 +291,7 @@ impl<'a> FileEvaluation<'a> {
         };
         let variable = &program.inputs[input as usize];
         let read = &program.reads[variable.read as usize].place;
-        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, doubt })
+        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, doubt: reason })
     }
 
     fn depends_on_unseen_group(&self, value: SymbolicValue) -> bool {
@@ -307,17 +315,17 @@ impl<'a> FileEvaluation<'a> {
                 }
             }
         }
-        let words = || condition.message.split(|it: char| !it.is_alphanumeric() && it != '_');
+        let words = || condition.message.split(|character: char| !character.is_alphanumeric() && character != '_');
         let name = |input: u32| &self.program.inputs[input as usize].name;
         suspects.sort_by_cached_key(|&(_, input, _)| !words().any(|word| word.eq_ignore_ascii_case(name(input))));
-        let known = std::mem::take(&mut self.known);
-        let found = suspects.into_iter().take(MAX_SUSPECTS).find(|&(test, _, value)| {
+        let saved_cache = std::mem::take(&mut self.known);
+        let culprit = suspects.into_iter().take(MAX_SUSPECTS).find(|&(test, _, value)| {
             self.hidden = Some(value);
             self.known.clear();
             self.all(&[test]).is_none()
         });
-        (self.hidden, self.known) = (None, known);
-        found.map(|(_, input, value)| (input, value))
+        (self.hidden, self.known) = (None, saved_cache);
+        culprit.map(|(_, input, value)| (input, value))
     }
 }
 
@@ -325,6 +333,6 @@ impl<'a> FileEvaluation<'a> {
 fn promoted(data: Data) -> Data {
     each(data, &|value| match value {
         Value::Real(single, 4) => Some(Value::Real((*single as f32).to_string().parse().ok()?, 8)),
-        other => Some(other.clone()),
+        unchanged_value => Some(unchanged_value.clone()),
     })
 }

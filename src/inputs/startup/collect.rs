@@ -30,22 +30,26 @@ impl StartupConditions {
 fn infer(files: &[LinkedFile]) -> StartupConditions {
     let _phase = tracing::info_span!("conditions").entered();
     let program = LinkedProgram::new(files);
-    let all = 0..program.procedure_count();
-    let mut callers = vec![Vec::new(); all.len()];
-    for caller in all.clone() {
+    let procedure_numbers = 0..program.procedure_count();
+    let mut callers = vec![Vec::new(); procedure_numbers.len()];
+    for caller in procedure_numbers.clone() {
         program.called(caller).for_each(|callee| callers[callee].push(caller));
     }
-    let readers: Vec<ProcedureNumber> = all.clone().filter(|&procedure| reads_group(&program, procedure)).collect();
-    let mut leads_to_read = vec![false; all.len()];
-    closure(readers.clone(), &|it| callers[it].clone()).into_iter().for_each(|it| leads_to_read[it] = true);
-    let outermost = all.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
-    let (mains, others): (Vec<_>, Vec<_>) = outermost.partition(|&procedure| program.code(procedure).is_main);
+    let readers: Vec<ProcedureNumber> =
+        procedure_numbers.clone().filter(|&procedure| reads_group(&program, procedure)).collect();
+    let mut leads_to_read = vec![false; procedure_numbers.len()];
+    closure(readers.clone(), &|procedure| callers[procedure].clone())
+        .into_iter()
+        .for_each(|procedure| leads_to_read[procedure] = true);
+    let outermost = procedure_numbers.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
+    let (main_programs, other_roots): (Vec<_>, Vec<_>) =
+        outermost.partition(|&procedure| program.code(procedure).is_main);
     let mut unread: FxHashSet<ProcedureNumber> = readers.iter().copied().collect();
     let (mut conditions, mut flows, mut steps) = (StartupConditions::default(), FlowTable::default(), 0);
     let mut started = FxHashSet::default();
-    for entry in [mains, others, readers].concat() {
-        let procedures = closure(vec![entry], &|it| program.called(it).collect());
-        let is_needed = program.code(entry).is_main || procedures.iter().any(|it| unread.contains(it));
+    for entry in [main_programs, other_roots, readers].concat() {
+        let procedures = closure(vec![entry], &|procedure| program.called(procedure).collect());
+        let is_needed = program.code(entry).is_main || procedures.iter().any(|procedure| unread.contains(procedure));
         if is_needed && started.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
             let trace = Machine::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
             tracing::debug!(
@@ -69,13 +73,13 @@ fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool 
 
 /// Returns the given procedures and all procedures that are reachable from them through `neighbours`.
 fn closure(
-    mut found: Vec<ProcedureNumber>,
+    mut reachable: Vec<ProcedureNumber>,
     neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>,
 ) -> Vec<ProcedureNumber> {
-    let (mut met, mut next): (FxHashSet<ProcedureNumber>, _) = (found.iter().copied().collect(), 0);
-    while let Some(&procedure) = found.get(next) {
-        found.extend(neighbours(procedure).into_iter().filter(|&neighbour| met.insert(neighbour)));
+    let (mut visited, mut next): (FxHashSet<ProcedureNumber>, _) = (reachable.iter().copied().collect(), 0);
+    while let Some(&procedure) = reachable.get(next) {
+        reachable.extend(neighbours(procedure).into_iter().filter(|&neighbour| visited.insert(neighbour)));
         next += 1;
     }
-    found
+    reachable
 }

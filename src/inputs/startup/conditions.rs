@@ -19,12 +19,17 @@ impl StartupConditions {
     pub(crate) fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
-            let is_meant = |&input: &u32| {
+            let is_match = |&input: &u32| {
                 let input = &program.inputs[input as usize];
                 input.name == variable && program.reads[input.read as usize].group == group
             };
-            for condition in program.conditions.iter().filter(|it| it.is_listed() && it.inputs.iter().any(is_meant)) {
-                let is_implied = || program.conditions.iter().any(|other| other.supersedes(condition));
+            for condition in program
+                .conditions
+                .iter()
+                .filter(|candidate| candidate.is_listed() && candidate.inputs.iter().any(is_match))
+            {
+                let is_implied =
+                    || program.conditions.iter().any(|other_condition| other_condition.supersedes(condition));
                 texts.extend(condition.text.clone().filter(|text| !texts.contains(text) && !is_implied()));
             }
         }
@@ -127,7 +132,9 @@ impl StartupCondition {
     /// Returns whether this condition can be shown in place of `other`, because its text omits some alternatives of
     /// the other's text and adds none.
     pub(super) fn supersedes(&self, other: &Self) -> bool {
-        let includes = |all: &Self, part: &Self| part.stated_tests().iter().all(|it| all.stated_tests().contains(it));
+        let includes = |superset: &Self, part: &Self| {
+            part.stated_tests().iter().all(|test| superset.stated_tests().contains(test))
+        };
         self.is_listed() && self.text.is_some() && includes(other, self) && !includes(self, other)
     }
 

@@ -17,8 +17,10 @@ pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     let mut failures = std::mem::take(&mut trace.failures);
     // A failure that a later test on something else decides is not a condition on the input.
     failures.retain(|failure| {
-        let later = &failure.path[innermost_test(&trace.builder, failure) + 1..];
-        later.iter().all(|test| conjuncts(&trace.builder, &[test.condition]).iter().all(|it| assumed.contains(it)))
+        let later_tests = &failure.path[innermost_test(&trace.builder, failure) + 1..];
+        later_tests
+            .iter()
+            .all(|test| conjuncts(&trace.builder, &[test.condition]).iter().all(|conjunct| assumed.contains(conjunct)))
     });
     let (mut conditions, mut seen) = (Vec::new(), FxHashSet::default());
     let (mut finder, mut printed) = (CauseFinder::default(), 0);
@@ -38,12 +40,17 @@ pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
         }
     }
     let ExecutionTrace { builder, mut reads, mut inputs, missing_handlers, .. } = trace;
-    let of_conditions = conditions.iter_mut().flat_map(|it| {
-        it.tests.iter_mut().chain(&mut it.guards).chain(&mut it.likely).chain([&mut it.doubt, &mut it.ended])
+    let condition_values = conditions.iter_mut().flat_map(|condition| {
+        condition
+            .tests
+            .iter_mut()
+            .chain(&mut condition.guards)
+            .chain(&mut condition.likely)
+            .chain([&mut condition.doubt, &mut condition.ended])
     });
     let paths = reads.iter_mut().flat_map(|read| &mut read.path);
     let allocations = inputs.iter_mut().flat_map(|input| &mut input.allocation);
-    let graph = builder.graph.restricted(of_conditions.chain(paths).chain(allocations).collect());
+    let graph = builder.graph.restricted(condition_values.chain(paths).chain(allocations).collect());
     ProgramConditions { graph, reads, inputs, conditions, missing_handlers }
 }
 
@@ -54,15 +61,15 @@ fn innermost_test(builder: &ValueBuilder, failure: &ReachedFailure) -> usize {
 
 /// Splits conditions at their outermost `.and.` operators.
 fn conjuncts(builder: &ValueBuilder, conditions: &[SymbolicValue]) -> Vec<SymbolicValue> {
-    let (mut found, mut pending) = (Vec::new(), conditions.iter().rev().copied().collect::<Vec<_>>());
+    let (mut operands, mut pending) = (Vec::new(), conditions.iter().rev().copied().collect::<Vec<_>>());
     while let Some(condition) = pending.pop() {
         match builder.graph.parts(condition) {
             Some((ValueOperation::And, &[left, right])) => pending.extend([right, left]),
-            _ if !found.contains(&condition) => found.push(condition),
+            _ if !operands.contains(&condition) => operands.push(condition),
             _ => {}
         }
     }
-    found
+    operands
 }
 
 /// Returns `x` if a test has the form `x == constant`.
@@ -88,14 +95,15 @@ fn outline(
     assumed: &FxHashSet<SymbolicValue>,
 ) -> Option<StartupCondition> {
     let innermost = innermost_test(builder, failure);
-    let (mut tests, mut guards, mut likely) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut tests, mut guards, mut likely_tests) = (Vec::new(), Vec::new(), Vec::new());
     for (index, PathLiteral { condition, role, depth, .. }) in failure.path.iter().enumerate() {
         for test in conjuncts(builder, if index == innermost { cause } else { std::slice::from_ref(condition) }) {
-            let is_own = *depth == failure.path[innermost].depth && *role == LiteralRole::Test;
-            let is_stated = index == innermost || (is_own || is_switch(builder, test)) && !assumed.contains(&test);
+            let is_local_test = *depth == failure.path[innermost].depth && *role == LiteralRole::Test;
+            let is_stated =
+                index == innermost || (is_local_test || is_switch(builder, test)) && !assumed.contains(&test);
             match role {
                 _ if is_stated && builder.has_input(test) && builder.can_hold(test) => tests.push(test),
-                LiteralRole::Likely => likely.push(test),
+                LiteralRole::Likely => likely_tests.push(test),
                 LiteralRole::Test if builder.can_hold(test) || assumed.contains(&test) => guards.push(test),
                 LiteralRole::Test => return None,
             }
@@ -104,7 +112,10 @@ fn outline(
     // In the case `n == 2`, the earlier cases for `n` need not be stated.
     let selectors: Vec<SymbolicValue> = tests.iter().filter_map(|&test| compared(builder, test)).collect();
     let is_earlier_case = |test: &SymbolicValue| {
-        builder.negated(*test).and_then(|case| compared(builder, case)).is_some_and(|it| selectors.contains(&it))
+        builder
+            .negated(*test)
+            .and_then(|case| compared(builder, case))
+            .is_some_and(|selector| selectors.contains(&selector))
     };
     guards.extend(tests.iter().copied().filter(is_earlier_case));
     tests.retain(|test| !is_earlier_case(test));
@@ -116,7 +127,7 @@ fn outline(
         consequence: failure.consequence,
         tests,
         guards,
-        likely,
+        likely: likely_tests,
         doubt: failure.doubt,
         ended: failure.ended,
         inputs: Vec::new(),
@@ -146,9 +157,9 @@ fn choose_message(
     test: SymbolicValue,
     cause: &[SymbolicValue],
 ) {
-    let of_cause = cause.iter().rev().filter(|&&part| part != test).find_map(|part| finder.messages.get(part));
+    let cause_message = cause.iter().rev().filter(|&&part| part != test).find_map(|part| finder.messages.get(part));
     let is_code = !condition.message.contains(char::is_alphabetic);
-    let message = of_cause.or_else(|| finder.messages.get(&test).filter(|_| is_code));
+    let message = cause_message.or_else(|| finder.messages.get(&test).filter(|_| is_code));
     if let Some(&message) = message.filter(|_| condition.consequence == Consequence::Stop) {
         message.clone_into(&mut condition.message);
     }

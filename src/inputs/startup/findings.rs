@@ -51,47 +51,61 @@ impl StartupConditions {
     /// Each group is checked against the program that reads most of the file's groups. If there are several such
     /// programs, a value is wrong only if it is wrong for all of them.
     pub(crate) fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
-        let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
-        let (mut findings, mut reported, mut meant) = (Vec::new(), FxHashSet::default(), Vec::new());
+        let verdicts: Vec<ProgramVerdict<'_>> =
+            self.programs.iter().filter_map(|program| verdict(program, groups)).collect();
+        let (mut findings, mut reported, mut best_verdicts) = (Vec::new(), FxHashSet::default(), Vec::new());
         for verdict in &verdicts {
             let rivals = |group: &str| -> Vec<&ProgramVerdict<'_>> {
                 verdicts
                     .iter()
-                    .filter(|it| it.groups.contains(group) && it.groups.len() >= verdict.groups.len())
+                    .filter(|candidate| {
+                        candidate.groups.contains(group) && candidate.groups.len() >= verdict.groups.len()
+                    })
                     .collect()
             };
-            let is_meant = |group: &str| rivals(group).iter().all(|rival| rival.groups.len() == verdict.groups.len());
-            if verdict.groups.iter().any(|group| is_meant(group)) {
-                meant.push(verdict);
+            let is_best_match =
+                |group: &str| rivals(group).iter().all(|rival| rival.groups.len() == verdict.groups.len());
+            if verdict.groups.iter().any(|group| is_best_match(group)) {
+                best_verdicts.push(verdict);
             }
             // A value is reported once, and as an error if any of its violations is certain.
             let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) =
-                verdict.violations.iter().partition(|it| it.doubt.is_none());
+                verdict.violations.iter().partition(|violation| violation.doubt.is_none());
             for violation in [exact, approximate].concat() {
-                let agrees =
-                    |rival: &&ProgramVerdict<'_>| rival.violations.iter().any(|it| culprit(it) == culprit(violation));
+                let has_same_violation = |rival: &&ProgramVerdict<'_>| {
+                    rival.violations.iter().any(|rival_violation| culprit(rival_violation) == culprit(violation))
+                };
                 let group = &violation.group.name;
-                if is_meant(group) && rivals(group).iter().all(agrees) && reported.insert(culprit(violation)) {
+                if is_best_match(group)
+                    && rivals(group).iter().all(has_same_violation)
+                    && reported.insert(culprit(violation))
+                {
                     findings.push(finding(violation, strongest(violation, verdict), path, text));
                 }
             }
         }
-        let places =
-            verdicts.iter().flat_map(|verdict| &verdict.violations).filter(|it| reported.contains(&culprit(it)));
-        let places = places.map(|violation| (culprit(violation).0, violation.condition.place.clone())).collect();
-        ConditionFindings { findings, places, coverage: coverage(&meant) }
+        let reported_violations = verdicts
+            .iter()
+            .flat_map(|verdict| &verdict.violations)
+            .filter(|violation| reported.contains(&culprit(violation)));
+        let locations =
+            reported_violations.map(|violation| (culprit(violation).0, violation.condition.place.clone())).collect();
+        ConditionFindings { findings, places: locations, coverage: coverage(&best_verdicts) }
     }
 }
 
 /// Counts the conditions of several programs. A condition is checked if one of its executions could be evaluated.
 fn coverage(verdicts: &[&ProgramVerdict<'_>]) -> ConditionCoverage {
-    let [checked, undecided]: [BTreeSet<_>; 2] = [true, false].map(|wanted| {
+    let [checked, undecided]: [BTreeSet<_>; 2] = [true, false].map(|wants_decided| {
         let conditions = verdicts.iter().flat_map(|verdict| &verdict.conditions);
-        conditions.filter(|(_, is_decided)| *is_decided == wanted).map(|(it, _)| (&it.place, &it.text)).collect()
+        conditions
+            .filter(|(_, is_decided)| *is_decided == wants_decided)
+            .map(|(condition, _)| (&condition.place, &condition.text))
+            .collect()
     });
     ConditionCoverage {
         checked: checked.len(),
-        undecided: undecided.difference(&checked).map(|&(place, _)| place.clone()).collect(),
+        undecided: undecided.difference(&checked).map(|&(location, _)| location.clone()).collect(),
         missing_handlers: verdicts.iter().flat_map(|verdict| &verdict.program.missing_handlers).cloned().collect(),
     }
 }
@@ -102,12 +116,14 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
     if read.is_empty() {
         return None;
     }
-    let [mut evaluation, mut promoted] = [false, true].map(|it| FileEvaluation::new(program, groups, it));
+    let [mut evaluation, mut promoted] =
+        [false, true].map(|is_promoted| FileEvaluation::new(program, groups, is_promoted));
     let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition));
     // Many programs are compiled with an option such as `-fdefault-real-8`, so rounding must not decide a violation.
     let violations = violations.filter(|violation| promoted.fails(violation.condition)).collect();
-    let listed = program.conditions.iter().filter(|condition| condition.is_listed());
-    let conditions = listed.filter_map(|condition| Some((condition, evaluation.is_decided(condition)?))).collect();
+    let listed_conditions = program.conditions.iter().filter(|condition| condition.is_listed());
+    let conditions =
+        listed_conditions.filter_map(|condition| Some((condition, evaluation.is_decided(condition)?))).collect();
     Some(ProgramVerdict { groups: read, violations, conditions, program })
 }
 
@@ -122,25 +138,35 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
 fn strongest<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
     let ProgramVerdict { program, violations, .. } = verdict;
     let is_culprit = |&input: &u32| program.inputs[input as usize].name == violation.variable;
-    let at_place = program.conditions.iter().filter(|it| it.place == violation.condition.place);
-    let alike = violations.iter().filter(|it| culprit(it) == culprit(violation) && it.doubt == violation.doubt);
-    let candidates = at_place.filter(|it| it.inputs.iter().any(is_culprit)).chain(alike.map(|it| it.condition));
-    candidates.fold(violation.condition, |best, it| if it.supersedes(best) { it } else { best })
+    let colocated_conditions =
+        program.conditions.iter().filter(|condition| condition.place == violation.condition.place);
+    let similar_violations = violations
+        .iter()
+        .filter(|candidate| culprit(candidate) == culprit(violation) && candidate.doubt == violation.doubt);
+    let candidates = colocated_conditions
+        .filter(|condition| condition.inputs.iter().any(is_culprit))
+        .chain(similar_violations.map(|similar_violation| similar_violation.condition));
+    candidates.fold(violation.condition, |best, candidate| if candidate.supersedes(best) { candidate } else { best })
 }
 
-/// Reports the failure that a violation causes, and quotes the condition `shown`.
-fn finding(violation: &ViolatedCondition<'_>, shown: &StartupCondition, path: &Path, text: &[u8]) -> Finding {
-    let ViolatedCondition { condition, group, value, variable, read, doubt } = *violation;
-    let written = value.and_then(|value| text.get(value.range.clone()));
-    let violates = match &shown.text {
+/// Reports the failure that a violation causes, and quotes the condition `quoted_condition`.
+fn finding(
+    violation: &ViolatedCondition<'_>,
+    quoted_condition: &StartupCondition,
+    path: &Path,
+    text: &[u8],
+) -> Finding {
+    let ViolatedCondition { condition, group, value, variable, read, doubt: reason } = *violation;
+    let value_bytes = value.and_then(|value| text.get(value.range.clone()));
+    let violates = match &quoted_condition.text {
         Some(text) => format!("violates the condition '{text}'"),
         None => "fails one of the program's tests".to_owned(),
     };
-    let (length, message) = match written {
-        Some(written) => {
-            let found = quoted(written);
-            let found = if found.starts_with(['\'', '"']) { found } else { format!("'{found}'") };
-            (written.len(), format!("{found} {violates}"))
+    let (length, message) = match value_bytes {
+        Some(bytes) => {
+            let value_text = quoted(bytes);
+            let quoted_value = if value_text.starts_with(['\'', '"']) { value_text } else { format!("'{value_text}'") };
+            (bytes.len(), format!("{quoted_value} {violates}"))
         }
         None => (group.name.len() + 1, format!("'{variable}' is not given, and its default {violates}")),
     };
@@ -149,20 +175,20 @@ fn finding(violation: &ViolatedCondition<'_>, shown: &StartupCondition, path: &P
     let location = Location { path: path.to_path_buf(), start: LineColumn { line, column }, end };
     let mut finding = Finding::new(&rules::BREAKS_CONDITION, location, message);
     finding.concerns(variable);
-    let (place, message) = (&condition.place, &condition.message);
+    let (code_location, message) = (&condition.place, &condition.message);
     let failure = match condition.consequence {
-        Consequence::Stop => stop_text(place, message),
+        Consequence::Stop => stop_text(code_location, message),
         Consequence::FixedBound | Consequence::AllocatedBound => {
-            format!("A subscript of '{message}' is out of bounds at {place}")
+            format!("A subscript of '{message}' is out of bounds at {code_location}")
         }
-        Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {place}"),
+        Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {code_location}"),
     };
     finding.remark(format!("{failure}; the value is read at {read}"));
-    if shown.place != *place {
-        finding.remark(format!("The quoted condition is required at {}", shown.place));
+    if quoted_condition.place != *code_location {
+        finding.remark(format!("The quoted condition is required at {}", quoted_condition.place));
     }
-    if let Some(doubt) = doubt {
-        finding.lower(doubt);
+    if let Some(reason) = reason {
+        finding.lower(reason);
     }
     finding.record("read", &read);
     finding

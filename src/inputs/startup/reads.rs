@@ -25,19 +25,20 @@ impl StartupConditions {
         let mut contexts: FxHashMap<&str, ReadContext<'_>> = FxHashMap::default();
         for program in &self.programs {
             let mut evaluation = FileEvaluation::new(program, groups, false);
-            for inputs in program.inputs.chunk_by(|one, next| one.read == next.read) {
+            for inputs in program.inputs.chunk_by(|previous, next| previous.read == next.read) {
                 let read = &program.reads[inputs[0].read as usize];
-                let doubt = evaluation.doubt_about(read);
-                let context = contexts.entry(&read.group).or_insert(ReadContext { doubt, ..ReadContext::default() });
+                let reason = evaluation.doubt_about(read);
+                let context =
+                    contexts.entry(&read.group).or_insert(ReadContext { doubt: reason, ..ReadContext::default() });
                 context.places.insert(&read.place);
-                if matches!(doubt, Some(InputReason::SwitchedOff)) {
+                if matches!(reason, Some(InputReason::SwitchedOff)) {
                     continue;
                 }
-                context.doubt = context.doubt.and(doubt);
+                context.doubt = context.doubt.and(reason);
                 for input in inputs.iter().filter(|input| input.is_array) {
                     let bounds = input.allocation.and_then(|allocation| evaluation.bounds(allocation));
-                    let known = context.bounds.entry(&input.name).or_insert_with(|| bounds.clone());
-                    *known = bounds.filter(|bounds| known.as_ref() == Some(bounds));
+                    let common_bounds = context.bounds.entry(&input.name).or_insert_with(|| bounds.clone());
+                    *common_bounds = bounds.filter(|bounds| common_bounds.as_ref() == Some(bounds));
                 }
             }
         }

@@ -21,7 +21,7 @@ pub(super) fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicVa
     }
     let is_complete = !condition.has_unknown() && !matches!(condition, DataExpression::Constant(_));
     let text = Some(text(&condition, &writer.variables, true)).filter(|text| is_complete && text.len() <= MAX_LENGTH);
-    (text, writer.variables.into_iter().map(|it| it.name).collect())
+    (text, writer.variables.into_iter().map(|variable| variable.name).collect())
 }
 
 struct ConditionWriter<'a> {
@@ -38,7 +38,7 @@ impl ConditionWriter<'_> {
             (ValueOperation::Input(input), _) => self.trace.inputs[input as usize].name.as_str(),
             _ => self.trace.names.get(&value)?,
         };
-        let index = self.variables.iter().position(|known| known.name == name).unwrap_or_else(|| {
+        let index = self.variables.iter().position(|variable| variable.name == name).unwrap_or_else(|| {
             self.variables.push(DataVariable {
                 name: name.to_owned(),
                 data_type: None,

@@ -99,8 +99,13 @@ pub(super) fn is_passed_with_size(file: &AxisFile<'_>, declared: &IndexUse<'_>) 
         for argument in &call.arguments {
             let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
             match &argument.value {
-                PassedValue::Array(array, kept) if *array == declared.tuple.array => {
-                    bounds.extend(kept.iter().zip(&dummy.variables).find(|(at, _)| **at == declared.dimension));
+                PassedValue::Array(array, passed_dimensions) if *array == declared.tuple.array => {
+                    bounds.extend(
+                        passed_dimensions
+                            .iter()
+                            .zip(&dummy.variables)
+                            .find(|(dimension, _)| **dimension == declared.dimension),
+                    );
                 }
                 PassedValue::Integer(size) if size.set == declared.index().set => sizes.extend(&dummy.variables),
                 PassedValue::Array(..) | PassedValue::Integer(_) | PassedValue::Element(_) => {}
@@ -116,16 +121,16 @@ fn bindings<'c>(file: &'c AxisFile<'_>, call: &'c CallWithAxes) -> Vec<AxisBindi
     for argument in &call.arguments {
         let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
         let rank = if dummy.is_array { dummy.variables.len() } else { 0 };
-        let of_dimension = |array: usize, dimension: usize| {
-            file.dimension(array, dimension).map_or(&[][..], |found| &found.witnesses[..])
+        let witnesses_of = |array: usize, dimension: usize| {
+            file.dimension(array, dimension).map_or(&[][..], |dimension_axis| &dimension_axis.witnesses[..])
         };
         let actuals: Vec<&[usize]> = match &argument.value {
             PassedValue::Integer(index) if rank == 0 && index.origin != IndexOrigin::Sum => vec![&file.sets[index.set]],
-            PassedValue::Array(array, kept) if kept.len() == rank => {
-                kept.iter().map(|&dimension| of_dimension(*array, dimension)).collect()
+            PassedValue::Array(array, passed_dimensions) if passed_dimensions.len() == rank => {
+                passed_dimensions.iter().map(|&dimension| witnesses_of(*array, dimension)).collect()
             }
             &PassedValue::Element(array) if rank > 1 && file.sites.arrays[array].rank == rank => {
-                (0..rank).map(|dimension| of_dimension(array, dimension)).collect()
+                (0..rank).map(|dimension| witnesses_of(array, dimension)).collect()
             }
             PassedValue::Integer(_) | PassedValue::Array(..) | PassedValue::Element(_) => continue,
         };
@@ -166,12 +171,12 @@ fn conflicts<'b, 'c>(file: &AxisFile<'_>, bindings: &'b [AxisBinding<'c>]) -> Ve
     let is_anchored = |&variable: &usize| file.model.members[variable].is_some_and(|member| member.is_anchored);
     let conflict = |binding: &'b AxisBinding<'c>| {
         let winner = winners[&binding.formal];
-        let own_votes = |axis: usize| votes.get(&(binding.formal, axis)).copied().unwrap_or(0);
+        let votes_for = |axis: usize| votes.get(&(binding.formal, axis)).copied().unwrap_or(0);
         // If several arguments agree on another axis and none objects, the callee is more general than it looks.
-        let is_overruled = |axis: usize| own_votes(axis) == 0 && rank(winner).0 > 1;
+        let is_overruled = |axis: usize| votes_for(axis) == 0 && rank(winner).0 > 1;
         let (witness, expected, agreeing) = match binding.formal {
             CalleeAxis::Inferred(axis) if binding.formal_variables.iter().any(is_anchored) && !is_overruled(axis) => {
-                (None, binding.formal_variables, own_votes(axis))
+                (None, binding.formal_variables, votes_for(axis))
             }
             CalleeAxis::Inferred(_) | CalleeAxis::Size(_) => (Some(winner), winner.actual_variables, rank(winner).0),
         };
@@ -201,29 +206,32 @@ fn finding(
     conflicts: &[BindingConflict<'_, '_>],
 ) -> Option<Finding> {
     let (binding, model) = (first.binding, file.model);
-    let mirror = conflicts.iter().find(|other| {
-        model.axis_of(other.expected) == Some(binding.actual)
-            && model.axis_of(first.expected) == Some(other.binding.actual)
+    let mirror = conflicts.iter().find(|conflict| {
+        model.axis_of(conflict.expected) == Some(binding.actual)
+            && model.axis_of(first.expected) == Some(conflict.binding.actual)
     });
     let is_clear = first.contrast == Contrast::Clear
         && model.contrast(binding.formal_variables, binding.actual_variables) == Some(Contrast::Clear);
     if mirror.is_none() && !is_clear {
         return None;
     }
-    let doubt = match mirror {
+    let reason = match mirror {
         Some(_) => (first.contrast == Contrast::Doubtful).then_some(AxisReason::UncertainAxes),
         None => lone_conflict_doubt(first),
     };
     let text = |binding: &AxisBinding<'_>| file.text(call.statement, binding.argument.span);
     let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
     let partner = mirror.map(|mirror| mirror.binding);
-    let swapped = partner.filter(|other| binding.dimension.is_none() && other.dimension.is_none()).map(text);
+    let swapped =
+        partner.filter(|other_binding| binding.dimension.is_none() && other_binding.dimension.is_none()).map(text);
     let message = match (binding.dimension, &swapped) {
-        (Some(_), _) if partner.is_some_and(|other| other.argument.position == binding.argument.position) => {
+        (Some(_), _)
+            if partner.is_some_and(|other_binding| other_binding.argument.position == binding.argument.position) =>
+        {
             format!("The dimensions of '{actual}' are in a different order from those of '{dummy}' in '{callee}'")
         }
-        (None, Some(other)) => {
-            format!("Arguments '{actual}' and '{other}' of '{callee}' seem swapped, judging by their axes")
+        (None, Some(other_actual)) => {
+            format!("Arguments '{actual}' and '{other_actual}' of '{callee}' seem swapped, judging by their axes")
         }
         (Some(dimension), _) => {
             format!(
@@ -233,17 +241,17 @@ fn finding(
         }
         (None, None) => format!("Argument '{actual}' is on a different axis from '{dummy}' in '{callee}'"),
     };
-    let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, doubt, message);
+    let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, reason, message);
     for subject in [&actual, swapped.as_deref().unwrap_or(dummy), callee] {
         finding.concerns(subject);
     }
-    for of_argument in
+    for argument_conflicts in
         conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position)
     {
-        let BindingConflict { binding, expected, .. } = &of_argument[0];
+        let BindingConflict { binding, expected, .. } = &argument_conflicts[0];
         let subject = binding.dimension.map_or(String::new(), |dimension| format!("dimension {} ", dimension + 1));
-        let (found, expected) = (file.axis_phrase(binding.actual_variables), file.axis_phrase(expected));
-        finding.blame(file.location(binding.argument.span), format!("{subject}on {found}, not on {expected}"));
+        let (actual_axis, expected) = (file.axis_phrase(binding.actual_variables), file.axis_phrase(expected));
+        finding.blame(file.location(binding.argument.span), format!("{subject}on {actual_axis}, not on {expected}"));
     }
     if let Some(witness) = first.witness.filter(|witness| witness.argument.position != binding.argument.position) {
         finding.cite(file.location(witness.argument.span), format!("passed as '{}'", witness.dummy.name));

@@ -50,12 +50,12 @@ pub(super) struct NodeGroups {
 }
 
 impl NodeGroups {
-    /// Partitions the nodes. `stated` has an entry for each node. Nodes with the same stated axis always share a group,
+    /// Partitions the nodes. `stated_axes` has an entry for each node. Nodes with the same stated axis always share a group,
     /// and nodes with different stated axes never do.
-    pub(super) fn new(edges: &[BalancedEdge], stated: Vec<Option<usize>>) -> Self {
-        let count = stated.len();
+    pub(super) fn new(edges: &[BalancedEdge], stated_axes: Vec<Option<usize>>) -> Self {
+        let count = stated_axes.len();
         let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);
-        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated };
+        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated: stated_axes };
         for &(left, right, balance) in edges {
             if left == right {
                 groups.masses[left] += balance.links;
@@ -114,23 +114,23 @@ impl NodeGroups {
             && (self.stated[left].is_none() || self.stated[right].is_none())
     }
 
-    fn merge(&mut self, mut kept: usize, mut absorbed: usize) {
-        if kept == absorbed {
+    fn merge(&mut self, mut survivor: usize, mut absorbed: usize) {
+        if survivor == absorbed {
             return;
         }
-        if self.neighbours[kept].len() < self.neighbours[absorbed].len() {
-            (kept, absorbed) = (absorbed, kept);
+        if self.neighbours[survivor].len() < self.neighbours[absorbed].len() {
+            (survivor, absorbed) = (absorbed, survivor);
         }
-        self.parents[absorbed] = kept;
-        self.stated[kept] = self.stated[kept].or(self.stated[absorbed]);
-        self.masses[kept] += self.masses[absorbed];
-        for (other, balance) in std::mem::take(&mut self.neighbours[absorbed]) {
-            self.neighbours[other].remove(&absorbed);
-            if other == kept {
-                self.masses[kept] += balance.links;
+        self.parents[absorbed] = survivor;
+        self.stated[survivor] = self.stated[survivor].or(self.stated[absorbed]);
+        self.masses[survivor] += self.masses[absorbed];
+        for (neighbour, balance) in std::mem::take(&mut self.neighbours[absorbed]) {
+            self.neighbours[neighbour].remove(&absorbed);
+            if neighbour == survivor {
+                self.masses[survivor] += balance.links;
             } else {
-                self.neighbours[kept].entry(other).or_default().add(balance);
-                self.neighbours[other].entry(kept).or_default().add(balance);
+                self.neighbours[survivor].entry(neighbour).or_default().add(balance);
+                self.neighbours[neighbour].entry(survivor).or_default().add(balance);
             }
         }
     }

@@ -26,19 +26,19 @@ pub struct ArrayAxes {
 
 /// Returns the array references and declarations of a file that have at least one known axis, in source order.
 pub fn array_axes(view: &FileView<'_>, model: &ProgramAxes) -> Vec<ArrayAxes> {
-    let mut all = Vec::new();
+    let mut arrays = Vec::new();
     if model.axes.is_empty() {
-        return all;
+        return arrays;
     }
     let file = AxisFile::new(view, model);
     for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
         let phrase = |dimension| Some(file.axis_phrase(&file.dimension(tuple.array, dimension)?.witnesses));
         let axes: Vec<Option<String>> = (0..tuple.indices.len()).map(phrase).collect();
         if axes.iter().any(Option::is_some) {
-            all.push(ArrayAxes { location: file.location(tuple.span), array: file.array_name(tuple), axes });
+            arrays.push(ArrayAxes { location: file.location(tuple.span), array: file.array_name(tuple), axes });
         }
     }
-    all
+    arrays
 }
 
 /// Returns the text of `debug axes`: the axes of the program that occur in a file, and the arrays of the file.
@@ -50,19 +50,19 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
     axes = axes
         .iter()
         .copied()
-        .filter(|&axis| axes.iter().any(|&it| model.contrast_of_axes(axis, it).is_some()))
+        .filter(|&axis| axes.iter().any(|&other_axis| model.contrast_of_axes(axis, other_axis).is_some()))
         .collect();
     let name = |axis: usize| Some(format!("{} ({})", axes.binary_search(&axis).ok()? + 1, model.axes[axis].name));
     let mut text = String::new();
     for &axis in &axes {
-        let stated = if model.axes[axis].is_stated { ", stated" } else { "" };
-        let _ = writeln!(text, "axis {}{stated}\n  members: {}", name(axis).unwrap_or_default(), members(model, axis));
-        for &other in &axes {
-            let Some(contrast) = model.contrast_of_axes(axis, other) else { continue };
+        let suffix = if model.axes[axis].is_stated { ", stated" } else { "" };
+        let _ = writeln!(text, "axis {}{suffix}\n  members: {}", name(axis).unwrap_or_default(), members(model, axis));
+        for &other_axis in &axes {
+            let Some(contrast) = model.contrast_of_axes(axis, other_axis) else { continue };
             let verb = if contrast == Contrast::Doubtful { "may differ" } else { "differs" };
-            let (pair, other) = (model.pair(axis, other), name(other).unwrap_or_default());
+            let (pair, other_name) = (model.pair(axis, other_axis), name(other_axis).unwrap_or_default());
             let (separating, mixing) = (counted(pair.separating, "procedure"), pair.mixing);
-            let _ = writeln!(text, "  {verb} from axis {other}: kept apart in {separating}, mixed in {mixing}");
+            let _ = writeln!(text, "  {verb} from axis {other_name}: kept apart in {separating}, mixed in {mixing}");
         }
     }
     for (index, array) in file.sites.arrays.iter().enumerate() {

@@ -49,23 +49,28 @@ pub(super) fn dimension_axes(
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Vec<Option<DimensionAxis>> {
     // `allocate (a(1,1))` next to another allocation serves runs that do not need the array.
-    let bounds = |dimension: usize| dimensions[dimension].declared.iter().filter(|it| !it.variables.is_empty());
+    let bounds = |dimension: usize| {
+        dimensions[dimension].declared.iter().filter(|declaration| !declaration.variables.is_empty())
+    };
     let declared_axis = |dimension: usize| {
         let axis = axis_of(&bounds(dimension).next()?.variables)?;
-        bounds(dimension).all(|other| axis_of(&other.variables) == Some(axis)).then_some(axis)
+        bounds(dimension).all(|declaration| axis_of(&declaration.variables) == Some(axis)).then_some(axis)
     };
     let axes: Vec<Option<usize>> = (0..dimensions.len()).map(declared_axis).collect();
     let decide = |(dimension, &axis): (usize, &Option<usize>)| {
-        let is_mixed = |one: &DimensionUse| {
-            axis_of(&one.variables).is_none() && one.variables.iter().any(|&variable| axis_of(&[variable]).is_some())
+        let is_mixed = |declaration: &DimensionUse| {
+            axis_of(&declaration.variables).is_none()
+                && declaration.variables.iter().any(|&variable| axis_of(&[variable]).is_some())
         };
         let is_suspect = match axis {
-            Some(_) => axes.iter().filter(|&&other| other == axis).count() > 1,
+            Some(_) => axes.iter().filter(|&&other_axis| other_axis == axis).count() > 1,
             None => bounds(dimension).any(is_mixed),
         };
         // Allocations with unrelated bounds show that the array has several layouts.
-        let mut allocated = bounds(dimension).filter(|one| !is_mixed(one)).map(|one| axis_of(&one.variables));
-        if allocated.next().is_some_and(|first| allocated.any(|other| other != first)) {
+        let mut allocated = bounds(dimension)
+            .filter(|declaration| !is_mixed(declaration))
+            .map(|declaration| axis_of(&declaration.variables));
+        if allocated.next().is_some_and(|first| allocated.any(|other_axis| other_axis != first)) {
             return None;
         }
         dimension_axis(&dimensions[dimension], axis.zip(bounds(dimension).next()), is_suspect, axis_of)
@@ -81,11 +86,12 @@ fn dimension_axis(
     has_suspect_bounds: bool,
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Option<DimensionAxis> {
-    let used: Vec<(usize, &DimensionUse)> =
-        evidence.used.iter().filter_map(|used| Some((axis_of(&used.variables)?, used))).collect();
-    let votes = |axis: usize| used.iter().filter(|(own, _)| *own == axis).map(|(_, used)| used.count).sum::<u32>();
-    let total: u32 = used.iter().map(|(_, used)| used.count).sum();
-    let favourite = used.iter().copied().max_by_key(|(_, used)| used.count);
+    let uses: Vec<(usize, &DimensionUse)> =
+        evidence.used.iter().filter_map(|usage| Some((axis_of(&usage.variables)?, usage))).collect();
+    let votes =
+        |axis: usize| uses.iter().filter(|(use_axis, _)| *use_axis == axis).map(|(_, usage)| usage.count).sum::<u32>();
+    let total: u32 = uses.iter().map(|(_, usage)| usage.count).sum();
+    let favourite = uses.iter().copied().max_by_key(|(_, usage)| usage.count);
 
     let ((axis, witness), basis) = match (declared, favourite) {
         (Some((declared, _)), Some(favourite @ (axis, _)))
@@ -97,20 +103,22 @@ fn dimension_axis(
         }
         (Some(declared), _) => (declared, AxisBasis::Bounds),
         (None, _) => {
-            let axis = majority(&used)?;
-            let witness = used.iter().copied().filter(|(own, _)| *own == axis).max_by_key(|(_, used)| used.count)?;
+            let axis = majority(&uses)?;
+            let witness =
+                uses.iter().copied().filter(|(use_axis, _)| *use_axis == axis).max_by_key(|(_, usage)| usage.count)?;
             let is_decided = (has_suspect_bounds || votes(axis) >= MIN_VOTES) && 4 * votes(axis) >= 3 * total;
             is_decided.then_some((witness, AxisBasis::Subscripts))?
         }
     };
-    let mut procedures: Vec<usize> = used.iter().filter(|(own, _)| *own != axis).map(|(_, it)| it.procedure).collect();
+    let mut procedures: Vec<usize> =
+        uses.iter().filter(|(use_axis, _)| *use_axis != axis).map(|(_, usage)| usage.procedure).collect();
     procedures.sort_unstable();
     procedures.dedup();
     Some(DimensionAxis {
         axis,
         basis,
         witnesses: witness.variables.clone(),
-        subscripts: evidence.used.iter().map(|used| used.count).sum(),
+        subscripts: evidence.used.iter().map(|usage| usage.count).sum(),
         agreeing: votes(axis),
         deviating: total - votes(axis),
         deviating_procedures: procedures.len(),
@@ -119,9 +127,9 @@ fn dimension_axis(
 
 /// Returns the axis that has more than half of the votes, if there is one, or else an arbitrary axis (Boyer-Moore
 /// majority vote).
-fn majority(used: &[(usize, &DimensionUse)]) -> Option<usize> {
+fn majority(uses: &[(usize, &DimensionUse)]) -> Option<usize> {
     let (mut candidate, mut lead) = (None, 0);
-    for &(axis, &DimensionUse { count, .. }) in used {
+    for &(axis, &DimensionUse { count, .. }) in uses {
         if candidate == Some(axis) {
             lead += count;
         } else if count > lead {

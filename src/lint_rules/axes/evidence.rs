@@ -85,10 +85,12 @@ impl TieWeights {
 
     /// Records a tie of the given kind between each variable in `left` and each variable in `right`.
     fn link(&mut self, kind: TieKind, procedure: usize, left: &[usize], right: &[usize], weight: u32) {
-        for &one in left {
+        for &left_variable in left {
             // Two variables that are in both sets are linked once.
-            let others = right.iter().filter(|&&other| other >= one || !left.contains(&other) || !right.contains(&one));
-            others.for_each(|&right| self.add(Tie { procedure, kind, left: one, right }, weight));
+            let partners = right.iter().filter(|&&right_variable| {
+                right_variable >= left_variable || !left.contains(&right_variable) || !right.contains(&left_variable)
+            });
+            partners.for_each(|&right| self.add(Tie { procedure, kind, left: left_variable, right }, weight));
         }
     }
 
@@ -99,12 +101,12 @@ impl TieWeights {
             let declared = dimension.declared.iter().find(|bounds| !bounds.variables.is_empty());
             // A vector of constant or computed size is often a buffer for anything.
             let is_buffer = dimensions.len() == 1 && !dimension.declared.is_empty();
-            let most_used = || dimension.used.iter().max_by_key(|used| used.count).filter(|_| !is_buffer);
+            let most_used = || dimension.used.iter().max_by_key(|usage| usage.count).filter(|_| !is_buffer);
             let Some(anchor) = declared.or_else(most_used) else { continue };
-            for other in dimension.declared.iter().chain(&dimension.used) {
-                let count = other.count - u32::from(std::ptr::eq(other, anchor));
+            for usage in dimension.declared.iter().chain(&dimension.used) {
+                let count = usage.count - u32::from(std::ptr::eq(usage, anchor));
                 if count > 0 {
-                    self.link(kind, other.procedure, &anchor.variables, &other.variables, count);
+                    self.link(kind, usage.procedure, &anchor.variables, &usage.variables, count);
                 }
             }
         }
@@ -209,7 +211,7 @@ fn squares(sites: &FileSites) -> Vec<(usize, usize)> {
     let (mut squares, mut seen) = (Vec::new(), FxHashSet::default());
     for tuple in &sites.tuples {
         for (position, index) in tuple.indices.iter().enumerate() {
-            if tuple.indices[..position].iter().any(|other| other.set == index.set)
+            if tuple.indices[..position].iter().any(|earlier_index| earlier_index.set == index.set)
                 && seen.insert((tuple.unit, index.set))
             {
                 squares.extend(sites.sets[index.set].iter().map(|&variable| (tuple.unit.index(), variable)));
@@ -222,7 +224,7 @@ fn squares(sites: &FileSites) -> Vec<(usize, usize)> {
 /// Returns the evidence about the dimensions of each array of a file. Each loop is counted at most once per dimension.
 pub(super) fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence>> {
     let mut arrays: Vec<_> = sites.arrays.iter().map(|array| vec![DimensionEvidence::default(); array.rank]).collect();
-    let (mut counted, mut positions) = (FxHashSet::default(), FxHashMap::default());
+    let (mut seen, mut positions) = (FxHashSet::default(), FxHashMap::default());
     for tuple in sites.tuples.iter().filter(|tuple| !sites.arrays[tuple.array].is_storage) {
         if tuple.indices.iter().any(|index| index.origin == IndexOrigin::Reflected) {
             continue;
@@ -234,7 +236,7 @@ pub(super) fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence
                 _ => tuple.statement,
             };
             let key = (tuple.array, dimension, tuple.unit, index.set, is_declaration);
-            if (index.set == NO_VARIABLES && !is_declaration) || !counted.insert((key, statement)) {
+            if (index.set == NO_VARIABLES && !is_declaration) || !seen.insert((key, statement)) {
                 continue;
             }
             let evidence = &mut arrays[tuple.array][dimension];
@@ -253,14 +255,14 @@ pub(super) fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence
 /// Returns all relations between variables, except the relations between an array's subscripts and its bounds.
 fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> TieWeights {
     // There are far fewer pairs of sets than references, so the sets are counted first.
-    let mut of_sets = TieWeights::default();
+    let mut set_ties = TieWeights::default();
     for range in sites.ranges.iter().filter(|range| sites.sets[range.set].len() > 1) {
         let procedure = tree.unit_of[range.statement].map_or(0, |unit| unit.index());
-        of_sets.add(Tie { procedure, kind: TieKind::Shared, left: range.set, right: range.set }, 1);
+        set_ties.add(Tie { procedure, kind: TieKind::Shared, left: range.set, right: range.set }, 1);
     }
     let mut oppose = |kind: TieKind, unit: UnitId, left: usize, right: usize, weight: u32| {
         if left != right && left != NO_VARIABLES && right != NO_VARIABLES {
-            of_sets.add(Tie { procedure: unit.index(), kind, left, right }, weight);
+            set_ties.add(Tie { procedure: unit.index(), kind, left, right }, weight);
         }
     };
     for tuple in &sites.tuples {
@@ -268,10 +270,11 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
             let first = arrays[tuple.array][dimension].declared.first();
             first.map(|bounds| &bounds.variables).filter(|variables| !variables.is_empty())
         };
-        for (one, other) in (0..tuple.indices.len()).flat_map(|one| (0..one).map(move |other| (one, other))) {
-            let is_square = bounds(one).is_some() && bounds(one) == bounds(other);
+        for (first, second) in (0..tuple.indices.len()).flat_map(|first| (0..first).map(move |second| (first, second)))
+        {
+            let is_square = bounds(first).is_some() && bounds(first) == bounds(second);
             if !is_square {
-                oppose(TieKind::Opposed, tuple.unit, tuple.indices[one].set, tuple.indices[other].set, 1);
+                oppose(TieKind::Opposed, tuple.unit, tuple.indices[first].set, tuple.indices[second].set, 1);
             }
         }
     }
@@ -280,15 +283,15 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
     }
 
     let mut ties = TieWeights::default();
-    for (tie, weight) in of_sets.all {
-        let (one, other) = (&sites.sets[tie.left], &sites.sets[tie.right]);
-        for (left, right) in one.iter().flat_map(|&left| other.iter().map(move |&right| (left, right))) {
+    for (tie, weight) in set_ties.all {
+        let (left_set, right_set) = (&sites.sets[tie.left], &sites.sets[tie.right]);
+        for (left, right) in left_set.iter().flat_map(|&left| right_set.iter().map(move |&right| (left, right))) {
             let is_tied = if !tie.kind.is_opposition() {
                 left < right
             } else if left == right {
                 sites.variables[left].is_summand
             } else {
-                !other.contains(&left) && !one.contains(&right)
+                !right_set.contains(&left) && !left_set.contains(&right)
             };
             if is_tied {
                 ties.add(Tie { left, right, ..tie }, weight);
@@ -308,7 +311,7 @@ fn unit_evidence(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence
     let mut units: Vec<UnitEvidence> =
         tree.units.indices().map(|unit| UnitEvidence { key: tree.unit_path(unit), dummies: Vec::new() }).collect();
     let bounds = |dimension: &DimensionEvidence| match &dimension.declared[..] {
-        [only] => only.variables.clone(),
+        [declaration] => declaration.variables.clone(),
         _ => Vec::new(),
     };
     for procedure in &sites.procedures {

@@ -43,7 +43,7 @@ impl<'a> AxisFile<'a> {
             let shared = array.is_shared.then(|| model.shared_array(&array.key, array.rank)).flatten();
             let local = || {
                 let mut axes = dimension_axes(&evidence, &|set| model.axis_of(&renumbered(set)));
-                axes.iter_mut().flatten().for_each(|found| found.witnesses = renumbered(&found.witnesses));
+                axes.iter_mut().flatten().for_each(|dimension| dimension.witnesses = renumbered(&dimension.witnesses));
                 axes
             };
             dimensions.push(shared.map_or_else(local, <[_]>::to_vec));
@@ -128,28 +128,28 @@ impl<'a> AxisFile<'a> {
         Location::from_span(&self.tree().source.texts, span)
     }
 
-    /// Returns a finding on a statement. A `doubt` lowers it to a note.
+    /// Returns a finding on a statement. A `reason` lowers it to a note.
     pub(super) fn finding(
         &self,
         rule: &'static Rule,
         id: StatementId,
-        doubt: Option<AxisReason>,
+        reason: Option<AxisReason>,
         message: String,
     ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree().statements[id].span), message);
-        if let Some(doubt) = doubt {
-            finding.lower(doubt);
+        if let Some(reason) = reason {
+            finding.lower(reason);
         }
         finding
     }
 
     /// Adds a remark to a finding that explains why two sets of variables are taken to be on different axes.
-    pub(super) fn explain_contrast(&self, finding: &mut Finding, one: &[usize], other: &[usize]) {
-        let Some((one, other)) = self.model.axis_of(one).zip(self.model.axis_of(other)) else { return };
-        if self.model.axes[one].is_stated && self.model.axes[other].is_stated {
+    pub(super) fn explain_contrast(&self, finding: &mut Finding, left: &[usize], right: &[usize]) {
+        let Some((left_axis, right_axis)) = self.model.axis_of(left).zip(self.model.axis_of(right)) else { return };
+        if self.model.axes[left_axis].is_stated && self.model.axes[right_axis].is_stated {
             return finding.remark("The configuration states that these are different axes");
         }
-        let pair = self.model.pair(one, other);
+        let pair = self.model.pair(left_axis, right_axis);
         let mixing = if pair.mixing > 1 { format!(", and mixed in {}", pair.mixing) } else { String::new() };
         finding.remark(format!("The two axes are kept apart in {}{mixing}", counted(pair.separating, "procedure")));
     }

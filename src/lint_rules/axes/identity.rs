@@ -45,8 +45,8 @@ pub(super) struct Identities<'t> {
 impl<'t> Identities<'t> {
     /// Creates an empty table.
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let (of_symbols, of_components) = Default::default();
-        Identities { tree, resolved, all: Vec::new(), of_symbols, of_components }
+        let (by_symbol, by_component) = Default::default();
+        Identities { tree, resolved, all: Vec::new(), of_symbols: by_symbol, of_components: by_component }
     }
 
     /// Returns the entity index of each part of a designator, such as `a` and `b` in `a%b`. The list is empty if the
@@ -69,8 +69,8 @@ impl<'t> Identities<'t> {
     /// variable or component.
     pub(super) fn of_symbol(&mut self, symbol: SymbolId) -> usize {
         let symbol = canonical(self.resolved, symbol);
-        if let Some(&known) = self.of_symbols.get(&symbol) {
-            return known;
+        if let Some(&entity) = self.of_symbols.get(&symbol) {
+            return entity;
         }
         let entity = self.of_selector(symbol).unwrap_or_else(|| {
             self.all.push(self.identify(symbol));
@@ -145,8 +145,8 @@ impl<'t> Identities<'t> {
         if symbol.kind.interface().is_none_or(|interface| interface.is_external) {
             return Some(name.to_owned());
         }
-        let own = || Some((self.tree.unit_path(self.unit_of(id)?), name.to_owned()));
-        self.imported(id).or_else(own).map(|(owner, name)| format!("{owner}::{name}"))
+        let local_definition = || Some((self.tree.unit_path(self.unit_of(id)?), name.to_owned()));
+        self.imported(id).or_else(local_definition).map(|(owner, name)| format!("{owner}::{name}"))
     }
 
     /// Returns the module and the original name of a symbol that comes through USE.

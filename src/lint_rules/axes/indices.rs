@@ -127,7 +127,7 @@ impl<'t> IndexReader<'t> {
             }
             for (dimension, index) in tuple.indices.iter().enumerate() {
                 let length =
-                    if let IndexOrigin::Range(at) = index.origin { self.sites.ranges[at].length } else { None };
+                    if let IndexOrigin::Range(range) = index.origin { self.sites.ranges[range].length } else { None };
                 if tuple.role == TupleRole::Declaration {
                     let extent = self.extent(entity, dimension);
                     self.sites.resized.push((extent, length));
@@ -177,17 +177,17 @@ impl<'t> IndexReader<'t> {
         if limits::exceeds!(variables.len(), MAX_VARIABLES) {
             return NO_VARIABLES;
         }
-        if let Some(&known) = self.sets.get(&variables[..]) {
-            return known;
+        if let Some(&existing_set) = self.sets.get(&variables[..]) {
+            return existing_set;
         }
         self.sites.sets.push(variables.to_vec());
         self.sets.insert(variables.to_vec(), self.sites.sets.len() - 1);
         self.sites.sets.len() - 1
     }
 
-    fn set_of(&mut self, all: &[IndexTerms]) -> usize {
+    fn set_of(&mut self, bounds: &[IndexTerms]) -> usize {
         let mut variables = SmallVec::new();
-        for terms in all {
+        for terms in bounds {
             variables.extend(terms.variables.iter().map(|term| term.variable));
             for &(range, _) in &terms.counters {
                 variables.extend_from_slice(&self.sites.sets[self.sites.ranges[range].set]);
@@ -241,7 +241,10 @@ impl<'t> IndexReader<'t> {
             self.sites.comparisons.push((self.unit, rows, columns));
         }
         let is_base = |term: &BoundTerm| {
-            ends[1].variables.iter().any(|other| other.variable == term.variable && other.is_negated == term.is_negated)
+            ends[1]
+                .variables
+                .iter()
+                .any(|upper_term| upper_term.variable == term.variable && upper_term.is_negated == term.is_negated)
         };
         let is_combined = ends[0].has_min
             || ends[1].has_max
@@ -249,8 +252,8 @@ impl<'t> IndexReader<'t> {
             || ends.iter().any(|end| !end.counters.is_empty());
         let is_prefix = bounds[0].is_none_or(|lower| Shifted::new(lower) == Shifted::literal(1));
         let length =
-            ends[1].variables.first().filter(|it| is_prefix && bounds[1].is_some_and(|end| end.span == it.span));
-        let length = length.filter(|_| ends[1].offset == 0 && ends[1].variables.len() == 1).map(|it| it.variable);
+            ends[1].variables.first().filter(|term| is_prefix && bounds[1].is_some_and(|end| end.span == term.span));
+        let length = length.filter(|_| ends[1].offset == 0 && ends[1].variables.len() == 1).map(|term| term.variable);
         self.sites.ranges.push(RangeSite {
             statement: self.statement,
             unit: self.unit,
@@ -343,13 +346,13 @@ impl<'t> IndexReader<'t> {
     /// variable as an index of the dimension.
     fn inquiry(&mut self, call: &Reference, span: Span) -> Option<usize> {
         let mut arguments = call.arguments();
-        let whole = arguments.next()?.reference()?;
-        whole.parts.last().filter(|last| last.lists.is_empty())?;
-        let array = self.last_array(whole)?;
+        let operand = arguments.next()?.reference()?;
+        operand.parts.last().filter(|last| last.lists.is_empty())?;
+        let array = self.last_array(operand)?;
         let rank = self.sites.arrays[array].rank;
         let dimension = arguments.next().map_or((rank == 1).then_some(1), |argument| self.constant(argument))?;
         let dimension = usize::try_from(dimension).ok().filter(|dimension| (1..=rank).contains(dimension))?;
-        let entity = *self.identities.of_parts(self.statement, &whole.parts).last()?;
+        let entity = *self.identities.of_parts(self.statement, &operand.parts).last()?;
         let variable = self.extent(entity, dimension - 1);
         let mut indices: SmallVec<[IndexSite; 3]> = smallvec![opaque(span); rank];
         indices[dimension - 1].set = self.set(smallvec![variable]);
@@ -360,8 +363,8 @@ impl<'t> IndexReader<'t> {
     /// Records that a variable takes its value from a table, if the designator is an element such as `owner(t)`.
     pub(super) fn add_lookup(&mut self, variable: usize, table: &Reference) {
         let mut arguments = table.arguments();
-        let (Some(only), None) = (arguments.next(), arguments.next()) else { return };
-        let Some(ExpressionKind::Reference(subscript)) = only.expression().map(|value| &value.kind) else { return };
+        let (Some(argument), None) = (arguments.next(), arguments.next()) else { return };
+        let Some(ExpressionKind::Reference(subscript)) = argument.expression().map(|value| &value.kind) else { return };
         let Some(name) = subscript.as_name() else { return };
         let from = match self.loop_over(name.name) {
             Some(range) => self.sites.ranges[range].set,

@@ -24,8 +24,8 @@ pub type StatedAxes = Vec<(String, Vec<String>)>;
 
 /// Normalises a variable name from the configuration: `isc` for `G%isc`, and `n(1)` for `n( 1 )`. Returns `None` unless
 /// the last part is a name, perhaps with literal subscripts.
-pub fn stated_spelling(written: &str) -> Option<String> {
-    let last = written.rsplit('%').next()?.trim().to_ascii_lowercase();
+pub fn stated_spelling(text: &str) -> Option<String> {
+    let last = text.rsplit('%').next()?.trim().to_ascii_lowercase();
     let (name, list) = last.split_once('(').map_or((&last[..], None), |(name, list)| (name.trim_end(), Some(list)));
     let is_name = name.starts_with(|first: char| first.is_ascii_alphabetic()) && name.bytes().all(is_name_byte);
     let is_list = |list: &str| list.split(',').all(|subscript| subscript.trim().parse::<i64>().is_ok());
@@ -48,9 +48,9 @@ pub(super) struct AxisPartition {
 }
 
 /// Returns the partition of the variables, and the group of each variable that has an axis.
-pub(super) fn infer_axes(program: &ProgramEvidence, stated: &StatedAxes) -> (AxisPartition, Vec<Option<usize>>) {
+pub(super) fn infer_axes(program: &ProgramEvidence, stated_axes: &StatedAxes) -> (AxisPartition, Vec<Option<usize>>) {
     let mut stated_spellings = FxHashMap::default();
-    for (axis, (_, names)) in stated.iter().enumerate() {
+    for (axis, (_, names)) in stated_axes.iter().enumerate() {
         stated_spellings.extend(names.iter().filter_map(|name| Some((stated_spelling(name)?, axis))));
     }
     // A single letter, or the extent of an array, denotes different things in different procedures.
@@ -81,13 +81,14 @@ impl AxisPartition {
         is_split: &dyn Fn(usize) -> bool,
         polymorphic: &FxHashSet<usize>,
     ) -> Self {
-        let (mut stated, mut of_spellings) = (Vec::new(), FxHashMap::default());
+        let (mut stated_axes, mut nodes_by_spelling) = (Vec::new(), FxHashMap::default());
         let mut nodes = Vec::with_capacity(program.variables.len());
         for (index, variable) in program.variables.iter().enumerate() {
-            let (name, next) = (spelling(&variable.key), stated.len());
+            let (name, next) = (spelling(&variable.key), stated_axes.len());
             let axis = stated_spellings.get(name).copied();
-            let node = if axis.is_none() && is_split(index) { next } else { *of_spellings.entry(name).or_insert(next) };
-            stated.extend((node == next).then_some(axis));
+            let node =
+                if axis.is_none() && is_split(index) { next } else { *nodes_by_spelling.entry(name).or_insert(next) };
+            stated_axes.extend((node == next).then_some(axis));
             nodes.push(node);
         }
         let is_used = |tie: &Tie| {
@@ -98,10 +99,11 @@ impl AxisPartition {
         let ties = program.ties.iter().filter(|(tie, _)| is_used(tie));
         let ties: Vec<_> = ties.map(|&(tie, weight)| (tie, evidence_of(program, tie, weight))).collect();
         let mut edges = edges_between(&nodes, &ties);
-        let is_width = shared_widths(&edges, stated.len());
+        let is_width = shared_widths(&edges, stated_axes.len());
         edges.retain(|&(left, right, _)| !is_width[left] && !is_width[right]);
-        let groups = NodeGroups::new(&edges, stated.clone());
-        let mut partition = AxisPartition { nodes, stated, groups, ties, weights: Vec::new(), dissent: Vec::new() };
+        let groups = NodeGroups::new(&edges, stated_axes.clone());
+        let mut partition =
+            AxisPartition { nodes, stated: stated_axes, groups, ties, weights: Vec::new(), dissent: Vec::new() };
         partition.weigh(&edges, &is_width);
         partition
     }
@@ -109,22 +111,22 @@ impl AxisPartition {
     /// Computes, for each node, the weight of the evidence for its group and the percentage of evidence against that
     /// group.
     fn weigh(&mut self, edges: &[BalancedEdge], is_width: &[bool]) {
-        let mut towards: FxHashMap<(usize, usize), Balance> = FxHashMap::default();
+        let mut group_balances: FxHashMap<(usize, usize), Balance> = FxHashMap::default();
         for &(left, right, balance) in edges {
-            towards.entry((left, self.groups.group(right))).or_default().add(balance);
+            group_balances.entry((left, self.groups.group(right))).or_default().add(balance);
             if left != right {
-                towards.entry((right, self.groups.group(left))).or_default().add(balance);
+                group_balances.entry((right, self.groups.group(left))).or_default().add(balance);
             }
         }
         self.weights = vec![0; is_width.len()];
         let mut votes = vec![(0_u64, 0_u64); is_width.len()];
-        for ((node, group), Balance { links, opposition }) in towards {
-            let (own, (assent, dissent)) = (self.groups.group(node), &mut votes[node]);
-            if group == own {
+        for ((node, group), Balance { links, opposition }) in group_balances {
+            let (own_group, (assent, dissent)) = (self.groups.group(node), &mut votes[node]);
+            if group == own_group {
                 self.weights[node] = links;
                 *assent += u64::from(links);
                 *dissent += u64::from(opposition);
-            } else if links > 0 && self.groups.are_opposed(own, group) {
+            } else if links > 0 && self.groups.are_opposed(own_group, group) {
                 *assent += u64::from(opposition);
                 *dissent += u64::from(links);
             }
@@ -138,19 +140,19 @@ impl AxisPartition {
     /// Returns the variables that receive values of several different axes through relations of the given kind, such as
     /// argument passing.
     fn with_several_axes(&self, kind: TieKind) -> FxHashSet<usize> {
-        let (mut sources, mut several) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
+        let (mut sources, mut polymorphic) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == kind) {
-            let (node, known) = (self.nodes[tie.right], sources.entry(tie.left).or_default());
+            let (node, source_groups) = (self.nodes[tie.right], sources.entry(tie.left).or_default());
             let group = self.groups.group(node);
-            if self.dissent[node] > MAX_DISSENT || several.contains(&tie.left) || known.contains(&group) {
+            if self.dissent[node] > MAX_DISSENT || polymorphic.contains(&tie.left) || source_groups.contains(&group) {
                 continue;
             }
-            if known.iter().any(|&other| self.groups.are_opposed(group, other)) {
-                several.insert(tie.left);
+            if source_groups.iter().any(|&other_group| self.groups.are_opposed(group, other_group)) {
+                polymorphic.insert(tie.left);
             }
-            known.push(group);
+            source_groups.push(group);
         }
-        several
+        polymorphic
     }
 }
 
@@ -191,5 +193,9 @@ fn shared_widths(edges: &[BalancedEdge], count: usize) -> Vec<bool> {
             to_others[right] = opposition.max(to_others[right]);
         }
     }
-    to_itself.into_iter().zip(to_others).map(|(itself, others)| itself > 0 && 2 * itself >= others).collect()
+    to_itself
+        .into_iter()
+        .zip(to_others)
+        .map(|(self_opposition, other_opposition)| self_opposition > 0 && 2 * self_opposition >= other_opposition)
+        .collect()
 }

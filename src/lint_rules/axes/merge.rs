@@ -42,15 +42,16 @@ impl FileNumbering {
         variables.iter().map(|&variable| self.variables[variable]).collect()
     }
 
-    /// Adds one file's bounds or subscripts for an array dimension to `known`. A use is not counted again if another
+    /// Adds one file's bounds or subscripts for an array dimension to `merged_uses`. A use is not counted again if another
     /// preprocessor configuration of the file has already added it.
-    fn add_uses(&self, known: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
-        for one in uses {
-            let (procedure, variables) = (self.procedures[one.procedure], self.all(&one.variables));
-            let is_same = |other: &&mut DimensionUse| other.procedure == procedure && other.variables == variables;
-            match is_repeated.then(|| known.iter_mut().rev().find(is_same)).flatten() {
-                Some(same) => same.count = same.count.max(one.count),
-                None => known.push(DimensionUse { procedure, variables, count: one.count }),
+    fn add_uses(&self, merged_uses: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
+        for usage in uses {
+            let (procedure, variables) = (self.procedures[usage.procedure], self.all(&usage.variables));
+            let is_duplicate =
+                |candidate: &&mut DimensionUse| candidate.procedure == procedure && candidate.variables == variables;
+            match is_repeated.then(|| merged_uses.iter_mut().rev().find(is_duplicate)).flatten() {
+                Some(duplicate) => duplicate.count = duplicate.count.max(usage.count),
+                None => merged_uses.push(DimensionUse { procedure, variables, count: usage.count }),
             }
         }
     }
@@ -65,7 +66,7 @@ impl ProgramEvidence {
         let (mut ties, mut definitions) = (TieWeights::default(), BTreeMap::new());
         let mut numberings = Vec::new();
         for &(path, file) in files {
-            let known = procedures.len();
+            let earlier_count = procedures.len();
             let number = |key| {
                 let next = procedures.len();
                 *procedures.entry((path, key)).or_insert(next)
@@ -83,15 +84,15 @@ impl ProgramEvidence {
                 let source = source.map(|source| numbering.variables[source]);
                 *definitions.entry((numbering.variables[variable], source)).or_insert(0) += 1;
             }
-            let is_repeated = numbering.procedures.iter().any(|&procedure| procedure < known);
+            let is_repeated = numbering.procedures.iter().any(|&procedure| procedure < earlier_count);
             for (key, dimensions) in &file.arrays {
                 let array = *arrays.entry((key, dimensions.len())).or_insert_with(|| {
                     program.arrays.push((key.clone(), vec![DimensionEvidence::default(); dimensions.len()]));
                     program.arrays.len() - 1
                 });
-                for (all, own) in program.arrays[array].1.iter_mut().zip(dimensions) {
-                    numbering.add_uses(&mut all.declared, &own.declared, is_repeated);
-                    numbering.add_uses(&mut all.used, &own.used, is_repeated);
+                for (merged_evidence, file_evidence) in program.arrays[array].1.iter_mut().zip(dimensions) {
+                    numbering.add_uses(&mut merged_evidence.declared, &file_evidence.declared, is_repeated);
+                    numbering.add_uses(&mut merged_evidence.used, &file_evidence.used, is_repeated);
                 }
             }
             let square =
@@ -105,7 +106,7 @@ impl ProgramEvidence {
             program.link_arguments(file, numbering, &mut ties);
         }
         program.ties = ties.all;
-        program.origins = (0..program.variables.len()).map(|it| program.origin(it, &definitions)).collect();
+        program.origins = (0..program.variables.len()).map(|variable| program.origin(variable, &definitions)).collect();
         program.lengths = program.merge_lengths(files, &numberings);
         program
     }
@@ -114,9 +115,9 @@ impl ProgramEvidence {
     /// programs of a project may each include their own definition of a name; a clear majority then decides.
     fn origin(&self, variable: usize, definitions: &BTreeMap<(usize, Option<usize>), usize>) -> usize {
         let source = |&copy: &usize| {
-            let all = definitions.range((copy, None)..(copy + 1, None));
-            let total: usize = all.clone().map(|(_, count)| count).sum();
-            let (&(_, source), &count) = all.max_by_key(|&(_, count)| count)?;
+            let sources = definitions.range((copy, None)..(copy + 1, None));
+            let total: usize = sources.clone().map(|(_, count)| count).sum();
+            let (&(_, source), &count) = sources.max_by_key(|&(_, count)| count)?;
             source.filter(|_| count == total || self.variables[copy].key.starts_with("::") && 4 * count > 3 * total)
         };
         std::iter::successors(Some(variable), source).take(MAX_COPIES).last().unwrap_or(variable)
@@ -128,7 +129,8 @@ impl ProgramEvidence {
             for &(variable, source) in file.definitions.iter().chain(&file.resized) {
                 sources[variables[variable]].push(source.map(|source| variables[source]));
             }
-            let renumbered = |&(kind, unit, pair): &LengthFact| (kind, procedures[unit], pair.map(|it| variables[it]));
+            let renumbered =
+                |&(kind, unit, pair): &LengthFact| (kind, procedures[unit], pair.map(|variable| variables[variable]));
             facts.extend(file.lengths.iter().map(renumbered));
         }
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == TieKind::Passed) {
@@ -147,10 +149,10 @@ impl ProgramEvidence {
             self.variables.push(variable.clone());
             return self.variables.len() - 1;
         };
-        let known = &mut self.variables[index];
-        known.is_summand |= variable.is_summand;
-        known.is_extent |= variable.is_extent;
-        known.is_running |= variable.is_running;
+        let existing_variable = &mut self.variables[index];
+        existing_variable.is_summand |= variable.is_summand;
+        existing_variable.is_extent |= variable.is_extent;
+        existing_variable.is_running |= variable.is_running;
         index
     }
 
@@ -162,7 +164,7 @@ impl ProgramEvidence {
             };
             let dummies: Vec<DummyEvidence> = unit.dummies.iter().map(renumbered).collect();
             match self.signatures.get_mut(&unit.key) {
-                Some(known) => drop(known.take_if(|known| *known != dummies)),
+                Some(signature) => drop(signature.take_if(|earlier_dummies| *earlier_dummies != dummies)),
                 None => drop(self.signatures.insert(unit.key.clone(), Some(dummies))),
             }
         }

@@ -63,8 +63,8 @@ pub struct Axes {
 
 impl Axes {
     /// Creates the family, given the axes that the user has stated.
-    pub fn new(stated: StatedAxes) -> Self {
-        Axes { stated, model: Arc::default() }
+    pub fn new(stated_axes: StatedAxes) -> Self {
+        Axes { stated: stated_axes, model: Arc::default() }
     }
 
     /// Returns the axes of the program. The result is empty until [`ProgramFamily::solve`] has run.
@@ -94,14 +94,14 @@ impl Family for Axes {
         let file = AxisFile::new(file.view, &self.model);
         let uses = IndexUses::new(&file);
         let checker = RangeChecker::new(&file, &uses);
-        let (mut findings, mut blamed) = (Vec::new(), FxHashSet::default());
+        let (mut findings, mut reported_ranges) = (Vec::new(), FxHashSet::default());
         for range in 0..file.sites.ranges.len() {
             if let Some(finding) = checker.finding(range) {
                 findings.push(finding);
-                blamed.insert(range);
+                reported_ranges.insert(range);
             }
         }
-        findings.extend(subscripts::findings(&file, &uses, &blamed));
+        findings.extend(subscripts::findings(&file, &uses, &reported_ranges));
         findings.extend(repeats::repeated_bounds(&file));
         findings.extend(repeats::repeated_subscripts(&file));
         findings.extend(arguments::findings(&file));

@@ -114,13 +114,13 @@ pub struct ProgramAxes {
 
 /// Infers the axes of a program from the evidence of its files. A file's path may occur once for each preprocessor
 /// configuration.
-pub(super) fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> ProgramAxes {
+pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> ProgramAxes {
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
-    let (partition, groups) = infer_axes(&program, stated);
+    let (partition, groups) = infer_axes(&program, stated_axes);
     let ProgramEvidence { variables, indices, arrays, signatures, squares, origins, lengths, .. } = program;
     let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
-    model.add_members(&partition, &groups, stated);
+    model.add_members(&partition, &groups, stated_axes);
     let mut mixtures = model.add_ties(&partition);
     for (key, dimensions) in arrays {
         let axes = dimension_axes(&dimensions, &|variables| model.axis_of(variables));
@@ -140,7 +140,7 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> Progra
 }
 
 impl ProgramAxes {
-    fn add_members(&mut self, partition: &AxisPartition, groups: &[Option<usize>], stated: &StatedAxes) {
+    fn add_members(&mut self, partition: &AxisPartition, groups: &[Option<usize>], stated_axes: &StatedAxes) {
         let mut numbers = FxHashMap::default();
         for ((variable, &node), group) in self.variables.iter().zip(&partition.nodes).zip(groups) {
             let Some(group) = group else {
@@ -151,14 +151,14 @@ impl ProgramAxes {
                 self.axes.push(InferredAxis::default());
                 self.axes.len() - 1
             });
-            let (known, weight) = (&mut self.axes[axis], partition.weights[node]);
+            let (inferred_axis, weight) = (&mut self.axes[axis], partition.weights[node]);
             if let Some(index) = partition.stated[node] {
-                (known.name, known.is_stated) = (stated[index].0.clone(), true);
-            } else if !known.is_stated && (known.name.is_empty() || weight > known.top_weight) {
-                known.name = written(&variable.key);
+                (inferred_axis.name, inferred_axis.is_stated) = (stated_axes[index].0.clone(), true);
+            } else if !inferred_axis.is_stated && (inferred_axis.name.is_empty() || weight > inferred_axis.top_weight) {
+                inferred_axis.name = written(&variable.key);
             }
-            known.has_extent |= variable.is_extent;
-            known.top_weight = weight.max(known.top_weight);
+            inferred_axis.has_extent |= variable.is_extent;
+            inferred_axis.top_weight = weight.max(inferred_axis.top_weight);
             let is_stated = partition.stated[node].is_some();
             self.members.push(Some(AxisMember { axis, weight, is_anchored: !variable.is_local, node, is_stated }));
         }
@@ -170,14 +170,15 @@ impl ProgramAxes {
         let (mut heaviest, mut mixtures) = (FxHashMap::default(), FxHashSet::default());
         for &(tie, balance) in partition.ties.iter().filter(|(tie, _)| tie.left != tie.right) {
             let (Some(left), Some(right)) = (self.members[tie.left], self.members[tie.right]) else { continue };
-            for (variable, mut own, other, axis) in
+            for (variable, mut member, partner, axis) in
                 [(tie.left, left, tie.right, right.axis), (tie.right, right, tie.left, left.axis)]
             {
                 self.of_variables.entry((variable, axis)).or_default().add(balance);
-                self.of_nodes.entry((own.node, axis)).or_default().add(balance);
+                self.of_nodes.entry((member.node, axis)).or_default().add(balance);
                 self.neighbours.extend((tie.kind == TieKind::Opposed).then_some((variable, axis)));
-                own.is_anchored |= own.axis == axis && tie.kind != TieKind::Passed && !self.variables[other].is_local;
-                self.members[variable] = Some(own);
+                member.is_anchored |=
+                    member.axis == axis && tie.kind != TieKind::Passed && !self.variables[partner].is_local;
+                self.members[variable] = Some(member);
             }
             if balance.links > 0 && !self.variables[tie.left].is_local && !self.variables[tie.right].is_local {
                 *self.links.entry((tie.left.min(tie.right), tie.left.max(tie.right))).or_default() += 1;
@@ -204,11 +205,14 @@ impl ProgramAxes {
 
     /// Records the procedures that deviate from the usual axis of a dimension of a shared array. A wrong declaration
     /// thus counts once, however many procedures use the array.
-    fn add_mixtures(&self, evidence: &DimensionEvidence, mut usual: Option<usize>, mixtures: &mut Mixtures) {
-        for one in evidence.declared.iter().chain(&evidence.used) {
-            let Some(axis) = self.axis_of(&one.variables) else { continue };
-            let usual = *usual.get_or_insert(axis);
-            mixtures.extend((axis != usual).then_some(((axis.min(usual), axis.max(usual)), one.procedure)));
+    fn add_mixtures(&self, evidence: &DimensionEvidence, mut usual_axis: Option<usize>, mixtures: &mut Mixtures) {
+        for usage in evidence.declared.iter().chain(&evidence.used) {
+            let Some(axis) = self.axis_of(&usage.variables) else { continue };
+            let expected_axis = *usual_axis.get_or_insert(axis);
+            mixtures.extend(
+                (axis != expected_axis)
+                    .then_some(((axis.min(expected_axis), axis.max(expected_axis)), usage.procedure)),
+            );
         }
     }
 
@@ -241,7 +245,9 @@ impl ProgramAxes {
     /// Tests whether one of the given variables is a bound of an array, or belongs to an axis that the configuration
     /// states.
     pub(super) fn has_extent(&self, variables: &[usize]) -> bool {
-        variables.iter().any(|&it| self.members[it].is_some_and(|own| own.is_stated || self.variables[it].is_extent))
+        variables.iter().any(|&variable| {
+            self.members[variable].is_some_and(|member| member.is_stated || self.variables[variable].is_extent)
+        })
     }
 
     /// Returns the axes of the dimensions of an array that several files can refer to.
@@ -255,23 +261,23 @@ impl ProgramAxes {
     }
 
     /// Returns the evidence between two axes.
-    pub(super) fn pair(&self, one: usize, other: usize) -> AxisPair {
-        self.pairs.get(&(one.min(other), one.max(other))).copied().unwrap_or_default()
+    pub(super) fn pair(&self, left: usize, right: usize) -> AxisPair {
+        self.pairs.get(&(left.min(right), left.max(right))).copied().unwrap_or_default()
     }
 
     /// Returns how certain it is that two axes differ, or `None` if they may well be the same.
-    pub(super) fn contrast_of_axes(&self, one: usize, other: usize) -> Option<Contrast> {
-        let AxisPair { opposition, mixing, .. } = self.pair(one, other);
-        let [first @ .., later] = OPPOSITION_PER_MIXTURE;
-        let needed =
-            first.iter().take(mixing as usize).sum::<u32>() + later * mixing.saturating_sub(first.len() as u32);
-        let is_certain = opposition >= MIN_OPPOSITION + needed;
+    pub(super) fn contrast_of_axes(&self, left: usize, right: usize) -> Option<Contrast> {
+        let AxisPair { opposition, mixing, .. } = self.pair(left, right);
+        let [first @ .., later_cost] = OPPOSITION_PER_MIXTURE;
+        let extra_opposition =
+            first.iter().take(mixing as usize).sum::<u32>() + later_cost * mixing.saturating_sub(first.len() as u32);
+        let is_certain = opposition >= MIN_OPPOSITION + extra_opposition;
         let is_likely = opposition >= MIN_OPPOSITION + OPPOSITION_PER_MIXTURE_FOR_NOTE * mixing.saturating_sub(1);
-        if one == other {
+        if left == right {
             None
-        } else if self.axes[one].is_stated && self.axes[other].is_stated {
+        } else if self.axes[left].is_stated && self.axes[right].is_stated {
             Some(Contrast::Clear)
-        } else if ![one, other].iter().all(|&axis| self.axes[axis].has_extent || self.axes[axis].is_stated) {
+        } else if ![left, right].iter().all(|&axis| self.axes[axis].has_extent || self.axes[axis].is_stated) {
             None
         } else if is_certain {
             Some(if opposition >= AMPLE_OPPOSITION { Contrast::Clear } else { Contrast::Thin })
@@ -282,24 +288,25 @@ impl ProgramAxes {
 
     /// Returns how certain it is that two sets of variables are on different axes, or `None` if they may be on the same
     /// axis.
-    pub(super) fn contrast(&self, one: &[usize], other: &[usize]) -> Option<Contrast> {
-        let (own_axis, other_axis) = (self.axis_of(one)?, self.axis_of(other)?);
-        let of_axes = self.contrast_of_axes(own_axis, other_axis)?;
+    pub(super) fn contrast(&self, left: &[usize], right: &[usize]) -> Option<Contrast> {
+        let (left_axis, right_axis) = (self.axis_of(left)?, self.axis_of(right)?);
+        let axis_contrast = self.contrast_of_axes(left_axis, right_axis)?;
         // A missing module may define one size as another, but the elements of one vector of sizes are independent.
         let vector = |variable: &usize| Some(self.variables[*variable].key.split_once('(')?.0);
-        let is_one_vector = one.iter().chain(other).all(|it| vector(it).is_some() && vector(it) == vector(&one[0]));
+        let is_one_vector =
+            left.iter().chain(right).all(|variable| vector(variable).is_some() && vector(variable) == vector(&left[0]));
         let best = |variables: &[usize], axis| {
-            let is_alike = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
-            let origins = variables.iter().filter(is_alike).map(|&copy| &self.origins[copy]);
+            let shares_origin_axis = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
+            let origins = variables.iter().filter(shares_origin_axis).map(|&copy| &self.origins[copy]);
             variables.iter().chain(origins).filter_map(|&variable| self.distance(variable, axis, is_one_vector)).max()
         };
-        let contrast = of_axes.min(best(one, other_axis)?).min(best(other, own_axis)?);
+        let contrast = axis_contrast.min(best(left, right_axis)?).min(best(right, left_axis)?);
         let contrast = if is_one_vector && contrast == Contrast::Thin { Contrast::Clear } else { contrast };
         let small = |variables: &[usize]| match *variables {
-            [only] => self.variables[only].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
+            [variable] => self.variables[variable].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
             _ => None,
         };
-        Some(if small(one).is_some() && small(one) == small(other) { Contrast::Doubtful } else { contrast })
+        Some(if small(left).is_some() && small(left) == small(right) { Contrast::Doubtful } else { contrast })
     }
 
     /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak
@@ -310,20 +317,21 @@ impl ProgramAxes {
         if member.is_stated {
             return Some(Contrast::Clear);
         }
-        let of_variable = |axis| self.of_variables.get(&(variable, axis)).copied().unwrap_or_default();
-        let of_node = self.of_nodes.get(&(member.node, axis)).copied().unwrap_or_default();
-        let support = of_variable(axis).opposition + of_variable(member.axis).links;
-        let is_central = 4 * member.weight >= self.axes[member.axis].top_weight && member.weight >= 3 * of_node.links;
-        let is_opposed = of_node.opposition >= MIN_OPPOSITION && of_node.opposition > of_node.links;
+        let variable_balance = |axis| self.of_variables.get(&(variable, axis)).copied().unwrap_or_default();
+        let node_balance = self.of_nodes.get(&(member.node, axis)).copied().unwrap_or_default();
+        let support = variable_balance(axis).opposition + variable_balance(member.axis).links;
+        let is_central =
+            4 * member.weight >= self.axes[member.axis].top_weight && member.weight >= 3 * node_balance.links;
+        let is_opposed = node_balance.opposition >= MIN_OPPOSITION && node_balance.opposition > node_balance.links;
         let is_direct = self.neighbours.contains(&(variable, axis))
-            || self.variables[variable].is_local && member.is_anchored && of_variable(axis).links <= support / 2;
+            || self.variables[variable].is_local && member.is_anchored && variable_balance(axis).links <= support / 2;
         let is_alias = self.sources.contains(&(variable, axis)) && !self.sources.contains(&(variable, member.axis));
         let is_unknown = self.variables[variable].is_missing && !is_independent;
         if is_unknown || is_alias || support == 0 || !(is_opposed || is_central) {
             None
-        } else if support < of_variable(axis).links {
+        } else if support < variable_balance(axis).links {
             Some(Contrast::Doubtful)
-        } else if !is_direct || of_node.opposition < AMPLE_OPPOSITION / 2 {
+        } else if !is_direct || node_balance.opposition < AMPLE_OPPOSITION / 2 {
             Some(Contrast::Thin)
         } else {
             Some(Contrast::Clear)

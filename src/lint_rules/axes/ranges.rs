@@ -62,7 +62,8 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     fn intended_axis(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<usize> {
         let (file, ends) = (self.file, self.end_axes(range));
         if !uses.is_empty() {
-            return common_axis(uses.iter().map(|one| one.expected.axis)).filter(|&axis| ends.contains(&Some(axis)));
+            return common_axis(uses.iter().map(|usage| usage.expected.axis))
+                .filter(|&axis| ends.contains(&Some(axis)));
         }
         ends.into_iter().flatten().rev().max_by_key(|&axis| {
             let is_outer = range.outer.is_some_and(|outer| file.axis(file.sites.ranges[outer].set) == Some(axis));
@@ -74,40 +75,41 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     /// Finds `do j = js, ie`: one end of the range has variables of a different axis from the other end.
     fn mixed(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<Finding> {
         let (file, expected) = (self.file, self.intended_axis(range, uses)?);
-        let wrong: Vec<BoundTerm> = self.strangers(range, expected).collect();
-        let is_wrong = |term: BoundTerm| wrong.iter().any(|own| own.variable == term.variable);
-        let variables = |wanted: bool| -> Vec<usize> {
-            let chosen = terms(range).filter(|&(_, term)| is_wrong(term) == wanted);
+        let wrong_terms: Vec<BoundTerm> = self.strangers(range, expected).collect();
+        let is_wrong = |term: BoundTerm| wrong_terms.iter().any(|wrong_term| wrong_term.variable == term.variable);
+        let variables = |wants_wrong: bool| -> Vec<usize> {
+            let chosen = terms(range).filter(|&(_, term)| is_wrong(term) == wants_wrong);
             chosen.filter_map(|(_, term)| file.variables[term.variable]).collect()
         };
-        let (found, kept) = (variables(true), variables(false));
-        let contrast = file.model.contrast(&found, &kept)?;
-        let replacement = if let [only] = wrong[..] { self.replacement(range, only, expected) } else { None };
+        let (wrong_variables, correct_variables) = (variables(true), variables(false));
+        let contrast = file.model.contrast(&wrong_variables, &correct_variables)?;
+        let replacement = if let [term] = wrong_terms[..] { self.replacement(range, term, expected) } else { None };
         let has_precedent =
-            replacement.is_some() || matches!(wrong[..], [only] if self.is_usual(range, only, expected));
+            replacement.is_some() || matches!(wrong_terms[..], [term] if self.is_usual(range, term, expected));
         let support = usize::from(has_precedent) + usize::from(!uses.is_empty());
-        let is_evident = self.end_axes(range).iter().all(Option::is_some) || kept.len() > 2 * found.len();
-        let doubt = match contrast {
-            _ if wrong.iter().all(|&term| self.is_plain_start(range, term)) => Some(AxisReason::PlainStart),
+        let is_evident =
+            self.end_axes(range).iter().all(Option::is_some) || correct_variables.len() > 2 * wrong_variables.len();
+        let reason = match contrast {
+            _ if wrong_terms.iter().all(|&term| self.is_plain_start(range, term)) => Some(AxisReason::PlainStart),
             Contrast::Clear => None,
             Contrast::Thin => (support < 2).then_some(AxisReason::ThinEvidence),
             Contrast::Doubtful => Some(AxisReason::UncertainAxes),
         };
-        if support == 0 && (doubt.is_some() || !is_evident) {
+        if support == 0 && (reason.is_some() || !is_evident) {
             return None;
         }
         let text = file.text(range.statement, range.span);
         let message = format!("The range '{text}' mixes two axes");
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, doubt, message);
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
         finding.concerns(&text);
-        for term in &wrong {
-            finding.blame(file.location(term.span), format!("not on {}", file.axis_phrase(&kept)));
+        for term in &wrong_terms {
+            finding.blame(file.location(term.span), format!("not on {}", file.axis_phrase(&correct_variables)));
         }
         if let Some(first) = uses.first().filter(|_| range.counter.is_some()) {
             cite_use(file, &mut finding, first);
         }
-        file.explain_contrast(&mut finding, &found, &kept);
-        replacement.into_iter().for_each(|text| file.suggest(&mut finding, range.statement, wrong[0].span, text));
+        file.explain_contrast(&mut finding, &wrong_variables, &correct_variables);
+        replacement.into_iter().for_each(|text| file.suggest(&mut finding, range.statement, wrong_terms[0].span, text));
         Some(finding)
     }
 
@@ -116,7 +118,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     fn is_plain_start(&self, range: &RangeSite, term: BoundTerm) -> bool {
         let sites = &self.file.sites;
         let mut assignments = sites.assignments.iter().filter(|site| site.variable == term.variable).peekable();
-        range.ends[0].iter().any(|own| own.span == term.span)
+        range.ends[0].iter().any(|lower_term| lower_term.span == term.span)
             && sites.variables[term.variable].is_local
             && assignments.peek().is_some()
             && assignments.all(|site| site.value.set == NO_VARIABLES)
@@ -125,9 +127,10 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     /// Finds a range that is on one axis but is used only to index dimensions of another axis.
     fn misplaced(&self, range: &RangeSite, axis: usize, uses: &[IndexUse<'f>]) -> Option<Finding> {
         let file = self.file;
-        let expected = common_axis(uses.iter().map(|one| one.expected.axis)).filter(|&expected| expected != axis)?;
-        let Suspect { index: ref first, doubt } = self.uses.strongest(&mut uses.iter())?;
-        let has_several_arrays = uses.iter().any(|one| one.tuple.array != first.tuple.array);
+        let expected =
+            common_axis(uses.iter().map(|usage| usage.expected.axis)).filter(|&expected| expected != axis)?;
+        let Suspect { index: ref first, doubt: reason } = self.uses.strongest(&mut uses.iter())?;
+        let has_several_arrays = uses.iter().any(|usage| usage.tuple.array != first.tuple.array);
         let is_declaration = first.tuple.role == TupleRole::Declaration;
         if is_declaration && first.expected.basis != AxisBasis::SubscriptsAgainstBounds {
             return None;
@@ -135,15 +138,15 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         // One reference can be corrected more easily than its loop, unless the loop has no other purpose.
         let has_other_repair = is_permuted(file, first) || unused_counter(file, first).is_some();
         let is_exchanged =
-            exchanged_with(file, first).is_some_and(|other| self.uses.is_confirmed(first.tuple.indices[other]));
+            exchanged_with(file, first).is_some_and(|partner| self.uses.is_confirmed(first.tuple.indices[partner]));
         let is_alone = !has_several_arrays && (has_other_repair || first.expected.agreeing == 0);
         if range.counter.is_some() && (is_alone || is_exchanged) {
             return None;
         }
         let text = file.text(range.statement, range.counter.map_or(range.span, |(_, name)| name));
         let array = file.array_name(first.tuple);
-        let (found, wanted) = (&file.sets[range.set], &first.expected.witnesses);
-        let (number, phrase) = (first.dimension + 1, file.axis_phrase(wanted));
+        let (actual_variables, expected_variables) = (&file.sets[range.set], &first.expected.witnesses);
+        let (number, phrase) = (first.dimension + 1, file.axis_phrase(expected_variables));
         let (message, subjects) = match range.counter {
             Some(_) => (format!("The loop over '{text}' has the bounds of another axis"), vec![&text]),
             None if is_declaration => {
@@ -154,61 +157,68 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 vec![&text, &array],
             ),
         };
-        let mut strangers = self.strangers(range, expected);
-        let only = strangers.next().filter(|_| strangers.next().is_none());
-        let doubt = doubt.or_else(|| self.size_doubt(range, first, only));
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, doubt, message);
+        let mut foreign_terms = self.strangers(range, expected);
+        let foreign_term = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
+        let reason = reason.or_else(|| self.size_doubt(range, first, foreign_term));
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
         subjects.into_iter().for_each(|subject| finding.concerns(subject));
-        finding.blame(file.location(only.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
+        finding.blame(file.location(foreign_term.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
         if range.counter.is_some() {
             cite_use(file, &mut finding, first);
         }
         if is_declaration {
-            let places = counted(first.expected.agreeing as usize, "place");
-            finding.remark(format!("All subscripts in this dimension are on {phrase} ({places})"));
+            let occurrences = counted(first.expected.agreeing as usize, "place");
+            finding.remark(format!("All subscripts in this dimension are on {phrase} ({occurrences})"));
         } else {
             cite_dimension(file, &mut finding, first);
         }
-        file.explain_contrast(&mut finding, found, wanted);
-        if let Some((term, text)) = only.and_then(|term| Some((term, self.replacement(range, term, expected)?))) {
+        file.explain_contrast(&mut finding, actual_variables, expected_variables);
+        if let Some((term, text)) = foreign_term.and_then(|term| Some((term, self.replacement(range, term, expected)?)))
+        {
             file.suggest(&mut finding, range.statement, term.span, text);
         }
         Some(finding)
     }
 
-    /// Returns the reason why a range may have a size that is unrelated to the axis of the dimension in `used`. `only`
+    /// Returns the reason why a range may have a size that is unrelated to the axis of the dimension in `usage`. `foreign_term`
     /// is the variable that is on another axis, if the range has exactly one.
-    fn size_doubt(&self, range: &RangeSite, used: &IndexUse<'_>, only: Option<BoundTerm>) -> Option<AxisReason> {
-        if used.tuple.role == TupleRole::Declaration {
+    fn size_doubt(
+        &self,
+        range: &RangeSite,
+        usage: &IndexUse<'_>,
+        foreign_term: Option<BoundTerm>,
+    ) -> Option<AxisReason> {
+        if usage.tuple.role == TupleRole::Declaration {
             // An array is often declared with a maximum size in a unit that does not know the exact size.
             let knows_size =
-                |term: BoundTerm| self.fillers().contains_key(&self.pattern(range, term.span, used.expected.axis));
-            if !only.is_some_and(knows_size) || is_growing_list(self.file, used) {
+                |term: BoundTerm| self.fillers().contains_key(&self.pattern(range, term.span, usage.expected.axis));
+            if !foreign_term.is_some_and(knows_size) || is_growing_list(self.file, usage) {
                 return Some(AxisReason::Capacity);
             }
-            return is_passed_with_size(self.file, used).then_some(AxisReason::SizeOfDummy);
+            return is_passed_with_size(self.file, usage).then_some(AxisReason::SizeOfDummy);
         }
         let is_prefix = range.counter.is_none() && range.ends[0].is_empty();
-        let is_list = used.tuple.indices.len() == 1 || used.expected.basis != AxisBasis::Bounds;
+        let is_list = usage.tuple.indices.len() == 1 || usage.expected.basis != AxisBasis::Bounds;
         (is_prefix && is_list).then_some(AxisReason::ListPrefix)
     }
 
     /// Returns the variables of a range that are on a different axis from the given one.
     fn strangers(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
-        let all = terms(range).map(|(_, term)| term);
-        all.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|own| own != axis))
+        let bound_terms = terms(range).map(|(_, term)| term);
+        bound_terms
+            .filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|term_axis| term_axis != axis))
     }
 
-    /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong`, if there is exactly
+    /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong_term`, if there is exactly
     /// one.
-    fn replacement(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> Option<String> {
-        let (term, statement) = (*self.fillers().get(&self.pattern(range, wrong.span, axis))?)?;
+    fn replacement(&self, range: &RangeSite, wrong_term: BoundTerm, axis: usize) -> Option<String> {
+        let (term, statement) = (*self.fillers().get(&self.pattern(range, wrong_term.span, axis))?)?;
         (!self.file.tree().is_from_macro(statement)).then(|| self.file.text(statement, term.span))
     }
 
-    /// Tests whether several procedures have this range with a variable of `axis` instead of `wrong`.
-    fn is_usual(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> bool {
-        let (.., variables) = self.pattern(range, wrong.span, axis);
+    /// Tests whether several procedures have this range with a variable of `axis` instead of `wrong_term`.
+    fn is_usual(&self, range: &RangeSite, wrong_term: BoundTerm, axis: usize) -> bool {
+        let (.., variables) = self.pattern(range, wrong_term.span, axis);
         let patterns = self.file.sites.procedures.iter().map(|procedure| (procedure.unit, axis, variables.clone()));
         patterns.filter(|pattern| self.fillers().contains_key(pattern)).nth(1).is_some()
     }
@@ -219,9 +229,9 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             for range in self.file.sites.ranges.iter().filter(|range| !range.is_combined) {
                 for (_, term) in terms(range) {
                     let Some(axis) = self.file.axis_of_variable(term.variable) else { continue };
-                    let only =
+                    let filler =
                         fillers.entry(self.pattern(range, term.span, axis)).or_insert(Some((term, range.statement)));
-                    only.take_if(|(known, _)| known.variable != term.variable);
+                    filler.take_if(|(earlier_term, _)| earlier_term.variable != term.variable);
                 }
             }
             fillers
@@ -237,8 +247,10 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
 /// Tests whether a counter that a loop advances by hand, as in `n = n + 1`, indexes a declared dimension.
 fn is_growing_list(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
     let sites = &file.sites;
-    let own = sites.tuples.iter().filter(|tuple| tuple.array == declared.tuple.array);
-    let indices = own.map(|tuple| tuple.indices[declared.dimension]).filter(|it| it.origin == IndexOrigin::Variable);
+    let array_tuples = sites.tuples.iter().filter(|tuple| tuple.array == declared.tuple.array);
+    let indices = array_tuples
+        .map(|tuple| tuple.indices[declared.dimension])
+        .filter(|index| index.origin == IndexOrigin::Variable);
     indices.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_running)
 }
 
@@ -249,9 +261,9 @@ fn terms(range: &RangeSite) -> impl Iterator<Item = (usize, BoundTerm)> {
 
 /// Adds a label to a finding at a subscript that uses the loop variable. The label names the axis of the subscript's
 /// dimension.
-fn cite_use(file: &AxisFile<'_>, finding: &mut Finding, one: &IndexUse<'_>) {
-    if let IndexOrigin::Counter(_, name) = one.index().origin {
-        let phrase = file.axis_phrase(&one.expected.witnesses);
+fn cite_use(file: &AxisFile<'_>, finding: &mut Finding, usage: &IndexUse<'_>) {
+    if let IndexOrigin::Counter(_, name) = usage.index().origin {
+        let phrase = file.axis_phrase(&usage.expected.witnesses);
         finding.cite(file.location(name), format!("this dimension is on {phrase}"));
     }
 }

@@ -56,7 +56,9 @@ fn read_tree(view: &FileView<'_>) -> FileSites {
 fn switched_size(formula: &Expression) -> Option<&Expression> {
     const ARBITRARY_SIZE: i64 = 1009;
     let mut names = Vec::new();
-    walk_subexpressions(formula, &mut |it| names.extend(matches!(it.kind, ExpressionKind::Reference(_)).then_some(it)));
+    walk_subexpressions(formula, &mut |expression| {
+        names.extend(matches!(expression.kind, ExpressionKind::Reference(_)).then_some(expression))
+    });
     let mut sizes = <[_; 2]>::try_from(names).ok()?.into_iter().filter(|&size| {
         let value = |rank| {
             constant_value(formula, &|operand| match as_name(operand) {
@@ -163,15 +165,15 @@ impl<'t> SiteReader<'t> {
                 ExpressionKind::Binary(operations) => pending.extend(operations.operands()),
                 ExpressionKind::Parenthesised(inner) => pending.push(inner),
                 ExpressionKind::Reference(name) => {
-                    counters.extend(name.as_name().and_then(|it| self.0.loop_over(it.name)))
+                    counters.extend(name.as_name().and_then(|identifier| self.0.loop_over(identifier.name)))
                 }
                 _ => {}
             }
         }
         if counters.iter().any(|&range| range != counters[0]) {
-            let own = self.0.set(smallvec![variable]);
+            let variable_set = self.0.set(smallvec![variable]);
             for range in counters {
-                self.0.sites.lookups.push((self.0.unit, own, self.0.sites.ranges[range].set));
+                self.0.sites.lookups.push((self.0.unit, variable_set, self.0.sites.ranges[range].set));
             }
         }
     }
@@ -186,14 +188,13 @@ impl<'t> SiteReader<'t> {
             let index = argument.reference()?;
             self.0.loop_over(index.as_name()?.name)
         };
-        let mut exchanged = left
-            .arguments()
-            .zip(right.arguments())
-            .filter_map(|(one, other)| Some((counter(one)?, counter(other)?)).filter(|(one, other)| one != other));
-        if let Some((one, other)) = exchanged.next() {
-            let is_symmetry =
-                exchanged.next() == Some((other, one)) && left.parts[0].name.name == right.parts[0].name.name;
-            return is_symmetry.then(|| (self.0.sites.ranges[one].set, self.0.sites.ranges[other].set));
+        let mut exchanged = left.arguments().zip(right.arguments()).filter_map(|(left_argument, right_argument)| {
+            Some((counter(left_argument)?, counter(right_argument)?)).filter(|(first, second)| first != second)
+        });
+        if let Some((left_loop, right_loop)) = exchanged.next() {
+            let is_symmetry = exchanged.next() == Some((right_loop, left_loop))
+                && left.parts[0].name.name == right.parts[0].name.name;
+            return is_symmetry.then(|| (self.0.sites.ranges[left_loop].set, self.0.sites.ranges[right_loop].set));
         }
         drop(exchanged);
         let [left, right] = [left, right].map(|operand| {
@@ -214,7 +215,9 @@ impl<'t> SiteReader<'t> {
     fn end_of_construct(&self) -> StatementId {
         let IndexReader { tree, statement, .. } = self.0;
         let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
-        construct.filter(|construct| construct.headers.first() == Some(&statement)).map_or(statement, |own| own.last)
+        construct
+            .filter(|construct| construct.headers.first() == Some(&statement))
+            .map_or(statement, |construct| construct.last)
     }
 
     fn open_loop(&mut self, counter: Identifier, lower: Option<&Expression>, upper: &Expression) {
@@ -286,9 +289,9 @@ impl<'t> SiteReader<'t> {
                 return Some(PassedValue::Array(array, (0..self.0.sites.arrays[array].rank).collect()));
             };
             let is_section = |&dimension: &usize| matches!(list.items[dimension].value, ArgumentValue::Section(_));
-            let kept: SmallVec<_> = (0..list.items.len()).filter(is_section).collect();
-            if !kept.is_empty() {
-                return Some(PassedValue::Array(array, kept));
+            let section_dimensions: SmallVec<_> = (0..list.items.len()).filter(is_section).collect();
+            if !section_dimensions.is_empty() {
+                return Some(PassedValue::Array(array, section_dimensions));
             } else if self.0.designated(reference).is_none() {
                 return Some(PassedValue::Element(array));
             }

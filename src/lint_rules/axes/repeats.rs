@@ -45,8 +45,10 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
     for tuple in declarations() {
         // A subscript on any axis decides the matter, and the other checks report a contradiction.
         let is_untested = |dimension: usize| {
-            let found = file.dimension(tuple.array, dimension);
-            found.is_some_and(|found| found.basis == AxisBasis::Bounds && found.subscripts == 0)
+            let dimension_axis = file.dimension(tuple.array, dimension);
+            dimension_axis.is_some_and(|dimension_axis| {
+                dimension_axis.basis == AxisBasis::Bounds && dimension_axis.subscripts == 0
+            })
         };
         let upper = |dimension: usize| match tuple.indices[dimension].origin {
             IndexOrigin::Range(range) => file.sites.ranges[range].ends[1].first().map(|term| term.variable),
@@ -57,30 +59,30 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         };
         let Some((first, second)) = pairs(tuple).find(is_repeat) else { continue };
         // Two repeated axes, as in `a(nx,ny,nx,ny)`, make a matrix that maps one field to another.
-        if pairs(tuple).filter(is_repeat).any(|(other, _)| upper(other) != upper(first)) {
+        if pairs(tuple).filter(is_repeat).any(|(other_dimension, _)| upper(other_dimension) != upper(first)) {
             continue;
         }
-        let (suspect, other) = if is_untested(second) { (second, first) } else { (first, second) };
+        let (suspect, partner) = if is_untested(second) { (second, first) } else { (first, second) };
         let set = tuple.indices[suspect].set;
         let is_unusual = !file.has_missing(set)
             && file.axis(set).is_some_and(|axis| {
                 file.model.is_never_squared(axis) && file.compared_with(tuple.unit, axis).is_empty()
             });
         let has_siblings = || siblings.get(&shape_without(tuple, suspect)).is_some_and(|&count| count >= MIN_SIBLINGS);
-        let is_alike = |other: &&TupleSite| {
-            other.indices.iter().map(|index| index.set).eq(tuple.indices.iter().map(|index| index.set))
+        let has_same_shape = |declaration: &&TupleSite| {
+            declaration.indices.iter().map(|index| index.set).eq(tuple.indices.iter().map(|index| index.set))
         };
-        let is_convention = || declarations().filter(is_alike).nth(MIN_CONVENTION - 1).is_some();
+        let is_convention = || declarations().filter(has_same_shape).nth(MIN_CONVENTION - 1).is_some();
         if !is_unusual || second == first + 1 && !has_siblings() || is_convention() {
             continue;
         }
         let (array, phrase) = (file.array_name(tuple), file.axis_phrase(&file.sets[set]));
         let message = format!("Dimensions {} and {} of '{array}' are both on {phrase}", first + 1, second + 1);
-        let doubt = (tuple.indices.len() == 2).then_some(AxisReason::SquareMatrix);
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, doubt, message);
+        let reason = (tuple.indices.len() == 2).then_some(AxisReason::SquareMatrix);
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, reason, message);
         finding.concerns(&array);
         finding.blame(file.location(tuple.indices[suspect].span), "no subscript confirms these bounds");
-        finding.cite(file.location(tuple.indices[other].span), "the same axis");
+        finding.cite(file.location(tuple.indices[partner].span), "the same axis");
         finding.remark("Few or no other arrays in the program have two dimensions on this axis");
         findings.push(finding);
     }
@@ -102,23 +104,27 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
             pairs(tuple).filter(|&(first, second)| !is_storage && (is_open(first) || is_open(second)))
         {
             let (left, right) = (&tuple.indices[first], &tuple.indices[second]);
-            let (diagonal, across) = counts.entry((tuple.array, first, second)).or_default();
+            let (diagonal, crosses_axes) = counts.entry((tuple.array, first, second)).or_default();
             if let Some(range) = counter(left).filter(|&range| counter(right) == Some(range)) {
                 *diagonal += 1;
                 diagonals.push((position, first, second, range));
             } else {
-                *across = *across || is_clear(left.set, right.set);
+                *crosses_axes = *crosses_axes || is_clear(left.set, right.set);
             }
         }
     }
     let mut findings = Vec::new();
     for (position, first, second, range) in diagonals {
         let tuple = &tuples[position];
-        let has = |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| counter(index) == Some(range));
+        let uses_counter =
+            |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| counter(index) == Some(range));
         let nearby = tuples[position.saturating_sub(MAX_NEIGHBOURS)..].iter().take(2 * MAX_NEIGHBOURS);
-        let siblings = nearby.filter(|it| it.statement == tuple.statement && it.array != tuple.array && has(it, range));
+        let siblings = nearby.filter(|neighbour| {
+            neighbour.statement == tuple.statement && neighbour.array != tuple.array && uses_counter(neighbour, range)
+        });
         let omitted = siblings.flat_map(|sibling| &sibling.indices).find(|index| {
-            counter(index).is_some_and(|other| !has(tuple, other)) && is_clear(index.set, tuple.indices[first].set)
+            counter(index).is_some_and(|other_range| !uses_counter(tuple, other_range))
+                && is_clear(index.set, tuple.indices[first].set)
         });
         let Some(omitted) = omitted.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else { continue };
         let array = file.array_name(tuple);

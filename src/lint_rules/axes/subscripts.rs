@@ -11,62 +11,73 @@ use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
 use super::uses::{IndexSource, IndexUse, IndexUses, Suspect};
 
-/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `blamed` already
+/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported_ranges` already
 /// have a finding.
-pub(super) fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSet<usize>) -> Vec<Finding> {
+pub(super) fn findings<'f>(
+    file: &AxisFile<'_>,
+    uses: &IndexUses<'f>,
+    reported_ranges: &FxHashSet<usize>,
+) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for of_tuple in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
-        let is_open = |one: &&IndexUse<'_>| {
-            one.tuple.role == TupleRole::Reference
-                && !matches!(one.index().origin, IndexOrigin::Range(_))
-                && !uses.is_habit(one.source())
-                && !matches!(one.source(), IndexSource::Range(range) if blamed.contains(&range))
+    for tuple_uses in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
+        let is_open = |usage: &&IndexUse<'_>| {
+            usage.tuple.role == TupleRole::Reference
+                && !matches!(usage.index().origin, IndexOrigin::Range(_))
+                && !uses.is_habit(usage.source())
+                && !matches!(usage.source(), IndexSource::Range(range) if reported_ranges.contains(&range))
         };
-        findings.extend(uses.strongest(&mut of_tuple.iter().filter(is_open)).map(|suspect| finding(file, suspect)));
+        findings.extend(uses.strongest(&mut tuple_uses.iter().filter(is_open)).map(|suspect| finding(file, suspect)));
     }
     findings.dedup_by(|next, first| (&next.location, &next.message) == (&first.location, &first.message));
     findings
 }
 
 fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
-    let wrong = &suspect.index;
-    let (tuple, index) = (wrong.tuple, wrong.index());
-    let (array, number) = (file.array_name(tuple), wrong.dimension + 1);
-    let partner = exchanged_with(file, wrong);
+    let usage = &suspect.index;
+    let (tuple, index) = (usage.tuple, usage.index());
+    let (array, number) = (file.array_name(tuple), usage.dimension + 1);
+    let partner = exchanged_with(file, usage);
     let text = file.text(tuple.statement, index.span);
     let message = match partner {
-        Some(other) => {
-            let (first, second) = (number.min(other + 1), number.max(other + 1));
+        Some(other_dimension) => {
+            let (first, second) = (number.min(other_dimension + 1), number.max(other_dimension + 1));
             format!("Subscripts {first} and {second} of '{array}' seem to be exchanged")
         }
         None => {
             format!("Subscript '{text}' is on a different axis from dimension {number} of '{array}'")
         }
     };
-    let doubt = suspect.doubt.or_else(|| is_diagonal(file, wrong).then_some(AxisReason::Diagonal));
-    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, doubt, message);
+    let reason = suspect.doubt.or_else(|| is_diagonal(file, usage).then_some(AxisReason::Diagonal));
+    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, reason, message);
     finding.concerns(&array);
     if partner.is_none() {
         finding.concerns(&text);
     }
-    for index in std::iter::once(index).chain(partner.map(|other| tuple.indices[other])) {
+    for index in std::iter::once(index).chain(partner.map(|other_dimension| tuple.indices[other_dimension])) {
         finding.blame(file.location(index.span), format!("on {}", file.axis_phrase(&file.sets[index.set])));
     }
-    cite_dimension(file, &mut finding, wrong);
-    file.explain_contrast(&mut finding, &file.sets[index.set], &wrong.expected.witnesses);
-    if let Some(other) = partner {
-        let [left, right] = [wrong.dimension.min(other), wrong.dimension.max(other)].map(|at| tuple.indices[at].span);
-        let (both, text) = (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
-        let location = file.location(both);
+    cite_dimension(file, &mut finding, usage);
+    file.explain_contrast(&mut finding, &file.sets[index.set], &usage.expected.witnesses);
+    if let Some(other_dimension) = partner {
+        let [left, right] = [usage.dimension.min(other_dimension), usage.dimension.max(other_dimension)]
+            .map(|dimension| tuple.indices[dimension].span);
+        let (combined_span, text) =
+            (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
+        let location = file.location(combined_span);
         if location.start.line == location.end.line && left.end <= right.start {
             let between = String::from_utf8_lossy(file.tree().source.texts.bytes(Span::new(left.end, right.start)));
-            file.suggest(&mut finding, tuple.statement, both, format!("{}{between}{}", text(right), text(left)));
+            file.suggest(
+                &mut finding,
+                tuple.statement,
+                combined_span,
+                format!("{}{between}{}", text(right), text(left)),
+            );
         }
     } else if let IndexOrigin::Counter(_, name) = index.origin
-        && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, wrong)
+        && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, usage)
     {
         file.suggest(&mut finding, tuple.statement, name, file.text(statement, counter));
-        if wrong.expected.agreeing == 0 && !is_repeated(wrong) {
+        if usage.expected.agreeing == 0 && !is_repeated(usage) {
             finding.withhold_replacement("the declared bounds may be wrong instead");
         }
     }
@@ -74,38 +85,45 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
 }
 
 /// Tests whether the loop variable of a subscript occurs in another subscript of the reference too.
-fn is_repeated(wrong: &IndexUse<'_>) -> bool {
-    let IndexOrigin::Counter(range, _) = wrong.index().origin else { return false };
-    wrong.tuple.indices.iter().filter(|it| matches!(it.origin, IndexOrigin::Counter(own, _) if own == range)).count()
+fn is_repeated(usage: &IndexUse<'_>) -> bool {
+    let IndexOrigin::Counter(range, _) = usage.index().origin else { return false };
+    usage
+        .tuple
+        .indices
+        .iter()
+        .filter(|index| matches!(index.origin, IndexOrigin::Counter(counter_range, _) if counter_range == range))
+        .count()
         > 1
 }
 
 /// Tests whether a reference repeats a loop variable, as `a(i,i)` does, where no other index could have been meant:
 /// neither the enclosing loops nor the other subscripts in the loop are on the axis of the dimension.
-fn is_diagonal(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
-    let (sites, tuple) = (&file.sites, wrong.tuple);
-    let loops = std::iter::successors(tuple.outer, |&outer| sites.ranges[outer].outer).map(|it| sites.ranges[it].set);
-    let in_loop = sites.tuples.iter().filter(|other| other.outer == tuple.outer).flat_map(|other| &other.indices);
+fn is_diagonal(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
+    let (sites, tuple) = (&file.sites, usage.tuple);
+    let loops =
+        std::iter::successors(tuple.outer, |&outer| sites.ranges[outer].outer).map(|range| sites.ranges[range].set);
+    let in_loop =
+        sites.tuples.iter().filter(|neighbour| neighbour.outer == tuple.outer).flat_map(|neighbour| &neighbour.indices);
     let mut sets = loops.chain(in_loop.map(|index| index.set));
-    is_repeated(wrong) && sets.all(|set| file.axis(set) != Some(wrong.expected.axis))
+    is_repeated(usage) && sets.all(|set| file.axis(set) != Some(usage.expected.axis))
 }
 
 /// Adds to a finding the evidence for the axis of the wrongly indexed dimension.
-pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexUse<'_>) {
-    let (expected, number) = (wrong.expected, wrong.dimension + 1);
+pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, usage: &IndexUse<'_>) {
+    let (expected, number) = (usage.expected, usage.dimension + 1);
     let phrase = file.axis_phrase(&expected.witnesses);
-    let others = match expected.agreeing {
+    let agreeing_uses = match expected.agreeing {
         1 => "1 other loop or statement".to_owned(),
         count => format!("{count} other loops or statements"),
     };
     let evidence = match (expected.basis, expected.agreeing) {
         (AxisBasis::Bounds, 0) => "its bounds alone".to_owned(),
-        (AxisBasis::Bounds, _) => format!("its bounds and {others}"),
-        (AxisBasis::Subscripts | AxisBasis::SubscriptsAgainstBounds, _) => others,
+        (AxisBasis::Bounds, _) => format!("its bounds and {agreeing_uses}"),
+        (AxisBasis::Subscripts | AxisBasis::SubscriptsAgainstBounds, _) => agreeing_uses,
     };
-    let array = file.array_name(wrong.tuple);
+    let array = file.array_name(usage.tuple);
     finding.remark(format!("Dimension {number} of '{array}' is on {phrase}, according to {evidence}"));
-    if let Some(bounds) = file.declared_bounds(wrong.tuple.array, wrong.dimension)
+    if let Some(bounds) = file.declared_bounds(usage.tuple.array, usage.dimension)
         && file.axis(bounds.set) == Some(expected.axis)
     {
         finding.cite(file.location(bounds.span), format!("the bounds of dimension {number}"));
@@ -113,31 +131,35 @@ pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: 
 }
 
 /// Tests whether the subscript that belongs in this dimension appears in another dimension of the same reference.
-pub(super) fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
-    let (tuple, axis) = (wrong.tuple, wrong.expected.axis);
-    (0..tuple.indices.len()).any(|other| {
-        file.axis(tuple.indices[other].set) == Some(axis)
-            && file.dimension(tuple.array, other).is_none_or(|expected| expected.axis != axis)
+pub(super) fn is_permuted(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
+    let (tuple, axis) = (usage.tuple, usage.expected.axis);
+    (0..tuple.indices.len()).any(|other_dimension| {
+        file.axis(tuple.indices[other_dimension].set) == Some(axis)
+            && file.dimension(tuple.array, other_dimension).is_none_or(|expected| expected.axis != axis)
     })
 }
 
 /// Returns the other dimension if two subscripts are swapped, so that each is on the axis of the other's dimension.
-pub(super) fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize> {
-    let (tuple, found) = (wrong.tuple, file.axis(wrong.index().set)?);
-    (0..tuple.indices.len()).find(|&other| {
-        file.axis(tuple.indices[other].set) == Some(wrong.expected.axis)
-            && file.dimension(tuple.array, other).is_some_and(|expected| expected.axis == found)
+pub(super) fn exchanged_with(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> Option<usize> {
+    let (tuple, actual_axis) = (usage.tuple, file.axis(usage.index().set)?);
+    (0..tuple.indices.len()).find(|&other_dimension| {
+        file.axis(tuple.indices[other_dimension].set) == Some(usage.expected.axis)
+            && file.dimension(tuple.array, other_dimension).is_some_and(|expected| expected.axis == actual_axis)
     })
 }
 
 /// Returns the enclosing loop whose variable was probably meant as the subscript. It must be the only loop that is on
 /// the dimension's axis and whose variable is missing from the reference.
-pub(super) fn unused_counter<'f>(file: &'f AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<&'f RangeSite> {
+pub(super) fn unused_counter<'f>(file: &'f AxisFile<'_>, usage: &IndexUse<'_>) -> Option<&'f RangeSite> {
     let ranges = &file.sites.ranges;
     let is_used = |range: usize| {
-        wrong.tuple.indices.iter().any(|index| matches!(index.origin, IndexOrigin::Counter(own, _) if own == range))
+        usage
+            .tuple
+            .indices
+            .iter()
+            .any(|index| matches!(index.origin, IndexOrigin::Counter(counter_range, _) if counter_range == range))
     };
-    let mut candidates = std::iter::successors(wrong.tuple.outer, |&range| ranges[range].outer)
-        .filter(|&range| file.axis(ranges[range].set) == Some(wrong.expected.axis) && !is_used(range));
+    let mut candidates = std::iter::successors(usage.tuple.outer, |&range| ranges[range].outer)
+        .filter(|&range| file.axis(ranges[range].set) == Some(usage.expected.axis) && !is_used(range));
     candidates.next().filter(|_| candidates.next().is_none()).map(|range| &ranges[range])
 }

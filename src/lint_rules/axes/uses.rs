@@ -114,16 +114,16 @@ impl<'f> IndexUses<'f> {
         uses
     }
 
-    fn add(&mut self, one: IndexUse<'f>) {
-        let of_source = self.by_source.entry(one.source()).or_default();
-        of_source.all.push(one);
-        self.all.push(one);
-        match self.file.axis(one.index().set) {
-            Some(axis) if axis != one.expected.axis => {
-                of_source.deviating += 1;
-                self.deviations.entry(deviation_key(&one, axis)).or_default().insert(one.source());
+    fn add(&mut self, usage: IndexUse<'f>) {
+        let source_uses = self.by_source.entry(usage.source()).or_default();
+        source_uses.all.push(usage);
+        self.all.push(usage);
+        match self.file.axis(usage.index().set) {
+            Some(axis) if axis != usage.expected.axis => {
+                source_uses.deviating += 1;
+                self.deviations.entry(deviation_key(&usage, axis)).or_default().insert(usage.source());
             }
-            Some(_) => of_source.confirming += usize::from(one.expected.basis == AxisBasis::Bounds),
+            Some(_) => source_uses.confirming += usize::from(usage.expected.basis == AxisBasis::Bounds),
             None => {}
         }
     }
@@ -146,40 +146,40 @@ impl<'f> IndexUses<'f> {
 
     /// Returns the most suspect of the given indices. The first index wins a tie.
     pub(super) fn strongest(&self, uses: &mut dyn Iterator<Item = &IndexUse<'f>>) -> Option<Suspect<'f>> {
-        uses.filter_map(|one| self.suspect(one)).min_by_key(|suspect| suspect.doubt.is_some())
+        uses.filter_map(|usage| self.suspect(usage)).min_by_key(|suspect| suspect.doubt.is_some())
     }
 
     /// Returns `None` if an index is not suspect.
-    fn suspect(&self, one: &IndexUse<'f>) -> Option<Suspect<'f>> {
-        let (model, expected, index) = (self.file.model, one.expected, one.index());
-        let found = &self.file.sets[index.set];
-        let contrast = model.contrast(found, &expected.witnesses)?;
-        let sources = self.deviations.get(&deviation_key(one, model.axis_of(found)?))?.len();
+    fn suspect(&self, usage: &IndexUse<'f>) -> Option<Suspect<'f>> {
+        let (model, expected, index) = (self.file.model, usage.expected, usage.index());
+        let index_variables = &self.file.sets[index.set];
+        let contrast = model.contrast(index_variables, &expected.witnesses)?;
+        let sources = self.deviations.get(&deviation_key(usage, model.axis_of(index_variables)?))?.len();
         let is_frequent = expected.deviating * MAX_AGREEING_PER_DEVIATION > expected.agreeing;
         let is_convention = expected.deviating_procedures >= MIN_DEVIATING_PROCEDURES && is_frequent
-            || self.file.compared_with(one.tuple.unit, expected.axis).contains(&model.axis_of(found)?)
+            || self.file.compared_with(usage.tuple.unit, expected.axis).contains(&model.axis_of(index_variables)?)
             || sources >= MIN_DEVIATING_SOURCES
-            || self.rotations.contains(&(one.tuple.unit, one.tuple.array));
-        let SourceUses { confirming, deviating, .. } = self.by_source[&one.source()];
+            || self.rotations.contains(&(usage.tuple.unit, usage.tuple.array));
+        let SourceUses { confirming, deviating, .. } = self.by_source[&usage.source()];
         // A variable other than a loop variable gets its axis only from its uses.
         let is_confirmed = confirming >= deviating;
         let is_reused = self.file.sites.sets[index.set].iter().any(|variable| self.reused.contains(variable));
-        let is_variable = matches!(one.source(), IndexSource::Variables(..));
+        let is_variable = matches!(usage.source(), IndexSource::Variables(..));
         if is_convention || is_variable && (is_reused || !is_confirmed) {
             return None;
         }
-        let unsettled = self.dimension_doubt(one);
-        let has_extents =
-            model.has_extent(&expected.witnesses) && if is_variable { is_confirmed } else { model.has_extent(found) };
+        let unsettled = self.dimension_doubt(usage);
+        let has_extents = model.has_extent(&expected.witnesses)
+            && if is_variable { is_confirmed } else { model.has_extent(index_variables) };
         // All statements of a loop already count as one.
         let copies = if matches!(index.origin, IndexOrigin::Counter(..)) { 1 } else { MAX_COPIES_OF_SLIP };
         let is_one_slip = expected.deviating <= copies && expected.deviating_procedures <= 1;
         let is_isolated = unsettled.is_none() && has_extents && is_one_slip;
         // After `p = owner(t)`, the procedure itself shows that `t` must be translated for the arrays of `p`.
-        let is_translated = self.translations.contains(&(one.tuple.unit, index.set, expected.axis));
+        let is_translated = self.translations.contains(&(usage.tuple.unit, index.set, expected.axis));
         let support =
             expected.agreeing + u32::from(is_translated) + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
-        let doubt = match contrast {
+        let reason = match contrast {
             Contrast::Clear => unsettled,
             Contrast::Thin if is_isolated && support > 0 => {
                 (support < MIN_AGREEING).then_some(AxisReason::ThinEvidence)
@@ -189,13 +189,13 @@ impl<'f> IndexUses<'f> {
             }
             Contrast::Thin | Contrast::Doubtful => return None,
         };
-        Some(Suspect { index: *one, doubt })
+        Some(Suspect { index: *usage, doubt: reason })
     }
 
     /// Returns the reason why the dimension of an index may not be tied to its axis.
-    fn dimension_doubt(&self, one: &IndexUse<'_>) -> Option<AxisReason> {
-        let (model, expected, found) = (self.file.model, one.expected, &self.file.sets[one.index().set]);
-        let is_vector = one.tuple.indices.len() == 1;
+    fn dimension_doubt(&self, usage: &IndexUse<'_>) -> Option<AxisReason> {
+        let (model, expected, index_variables) = (self.file.model, usage.expected, &self.file.sets[usage.index().set]);
+        let is_vector = usage.tuple.indices.len() == 1;
         match expected.basis {
             AxisBasis::Bounds => (expected.deviating > expected.agreeing.max(1)).then_some(AxisReason::OthersDeviate),
             AxisBasis::Subscripts if is_vector => Some(AxisReason::VectorWithoutBounds),
@@ -205,8 +205,9 @@ impl<'f> IndexUses<'f> {
             // One named constant is often the capacity of unrelated lists whose lengths are only known at run time.
             // A list of selected items likewise has room for all items, and no array has both as its dimensions.
             AxisBasis::SubscriptsAgainstBounds => {
-                let is_shared_capacity = model.are_constant(found) && !model.are_constant(&expected.witnesses);
-                let is_selection = is_vector && !model.crosses(found, expected.axis);
+                let is_shared_capacity =
+                    model.are_constant(index_variables) && !model.are_constant(&expected.witnesses);
+                let is_selection = is_vector && !model.crosses(index_variables, expected.axis);
                 (is_shared_capacity || is_selection).then_some(AxisReason::Capacity)
             }
         }
@@ -220,11 +221,15 @@ fn reused(file: &AxisFile<'_>) -> FxHashSet<usize> {
         *count += 1;
         *has_other_value |= file.axis(site.value.set) != file.axis_of_variable(site.variable);
     }
-    assigned.into_iter().filter(|&(_, (count, has_other_value))| count > 1 && has_other_value).map(|it| it.0).collect()
+    assigned
+        .into_iter()
+        .filter(|&(_, (count, has_other_value))| count > 1 && has_other_value)
+        .map(|entry| entry.0)
+        .collect()
 }
 
-fn deviation_key(one: &IndexUse<'_>, found: usize) -> (UnitId, usize, usize) {
-    (one.tuple.unit, found.min(one.expected.axis), found.max(one.expected.axis))
+fn deviation_key(usage: &IndexUse<'_>, actual_axis: usize) -> (UnitId, usize, usize) {
+    (usage.tuple.unit, actual_axis.min(usage.expected.axis), actual_axis.max(usage.expected.axis))
 }
 
 /// Tests whether a subscript is computed from an index of another axis, as in `q(ny-j,i)`. Such a subscript is never a

@@ -24,10 +24,14 @@ const MAX_PAIRS: usize = 400;
 pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
     callee.dummies.iter().find(|dummy| dummy.is_assigned)?;
     let (actuals, dummies) = (call.actuals(callee), &callee.dummies);
-    let forms = Vec::from_iter(actuals.iter().map(|actual| actual.filter(|it| is_contiguous(it)).map(form)));
-    let has_parts = |at: usize| forms[at].is_some() && (dummies[at].is_array || dummies[at].type_.is_none());
-    let used = (0..dummies.len()).filter(|&at| has_parts(at) && dummies[at].usage > DummyUsage::PassedOn);
-    let (results, inputs): (Vec<_>, Vec<_>) = used.partition(|&at| dummies[at].is_assigned);
+    let forms =
+        Vec::from_iter(actuals.iter().map(|actual| actual.filter(|argument| is_contiguous(argument)).map(form)));
+    let has_parts = |position: usize| {
+        forms[position].is_some() && (dummies[position].is_array || dummies[position].type_.is_none())
+    };
+    let used_positions =
+        (0..dummies.len()).filter(|&position| has_parts(position) && dummies[position].usage > DummyUsage::PassedOn);
+    let (results, inputs): (Vec<_>, Vec<_>) = used_positions.partition(|&position| dummies[position].is_assigned);
     let pairs = results.iter().flat_map(|&result| inputs.iter().map(move |&input| [result, input]));
     let mut pairs = pairs.filter(|&[result, input]| forms[result] == forms[input]).peekable();
     pairs.peek()?;
@@ -39,14 +43,15 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
             actuals[callee.position(name).filter(|_| key.components.is_empty())?]
         };
         // Dummy arguments that get the same expression share the first of their symbolic variables.
-        let passed = |variable: SymbolicVariable| {
+        let passed_value = |variable: SymbolicVariable| {
             let actual = actual_of(variable)?;
-            let is_same = |&other: &SymbolicVariable| actual_of(other).map(form) == Some(form(actual));
-            call.value(actual).or_else(|| (0..variable.0).map(SymbolicVariable).find(is_same).map(place_term))
+            let has_same_actual = |&candidate: &SymbolicVariable| actual_of(candidate).map(form) == Some(form(actual));
+            call.value(actual).or_else(|| (0..variable.0).map(SymbolicVariable).find(has_same_actual).map(place_term))
         };
         pairs.find_map(|pair| {
-            let [result, input] = pair.map(|at| dummies[at].name.as_str());
-            let (write, read, is_decided) = AliasedBody { body, unit, passed: &passed }.conflict(result, input)?;
+            let [result, input] = pair.map(|position| dummies[position].name.as_str());
+            let (write, read, is_decided) =
+                AliasedBody { body, unit, passed: &passed_value }.conflict(result, input)?;
             let message =
                 format!("'{}' overwrites its input '{input}', which is also passed as '{result}'", callee.name);
             let actual = actuals[pair[0]]?;
@@ -68,10 +73,13 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
 /// Tests whether an actual argument is a designator that is passed without a copy.
 fn is_contiguous(actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
-    let is_whole =
-        |it: &&Argument| it.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None });
-    let mut rest = reference.arguments().skip_while(is_whole);
-    !rest.next().is_some_and(|it| matches!(&it.value, ArgumentValue::Section(range) if range.stride.is_some()))
+    let is_full_range = |subscript: &&Argument| {
+        subscript.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None })
+    };
+    let mut rest = reference.arguments().skip_while(is_full_range);
+    !rest
+        .next()
+        .is_some_and(|subscript| matches!(&subscript.value, ArgumentValue::Section(range) if range.stride.is_some()))
         && rest.all(|subscript| subscript.expression().is_some())
 }
 
@@ -89,23 +97,29 @@ impl<'f> AliasedBody<'f, '_> {
         let symbol = |name| resolved.symbol_at(tree.units[self.body.id].last, tree.names.get(name)?);
         let (result, input) = (symbol(result)?, symbol(input)?);
         let layout = |symbol| {
-            let bounds = unit.bounds.get(&symbol).into_iter().flatten().flat_map(|it| [&it.lower, &it.upper]);
+            let bounds = unit
+                .bounds
+                .get(&symbol)
+                .into_iter()
+                .flatten()
+                .flat_map(|dimension| [&dimension.lower, &dimension.upper]);
             Vec::from_iter(bounds.rev().skip(1).map(|bound| substitute(bound.as_ref()?, self.passed)))
         };
         if unit.has_entry
             || layout(result) != layout(input)
-            || [result, input].iter().any(|&it| resolved.symbol(it).is_value)
+            || [result, input].iter().any(|&dummy| resolved.symbol(dummy).is_value)
         {
             return None;
         }
-        let accesses =
-            |symbol, kind| unit.accesses.iter().filter(move |it| it.variable.symbol == symbol && it.kind == kind);
+        let accesses = |symbol, kind| {
+            unit.accesses.iter().filter(move |access| access.variable.symbol == symbol && access.kind == kind)
+        };
         let reads = Vec::from_iter(accesses(input, AccessKind::Read));
         let is_self_copy = |write: &DataAccess| {
             let StatementKind::Assignment { value, .. } = tree.statements[write.statement].kind.executed() else {
                 return false;
             };
-            as_reference(value).is_some_and(|it| it.parts[0].name.name == resolved.symbol(input).name)
+            as_reference(value).is_some_and(|reference| reference.parts[0].name.name == resolved.symbol(input).name)
                 && unit.within(write.statement..=write.statement).iter().any(|read| {
                     read.variable.symbol == input
                         && read.variable.components == write.variable.components
@@ -131,7 +145,7 @@ impl<'f> AliasedBody<'f, '_> {
         let unit = self.unit;
         let loops = unit.chain(write.innermost).chain(unit.chain(read.innermost));
         let counters: Vec<_> = loops.map(|id| unit.loops[id].counter.as_ref()).collect::<Option<_>>()?;
-        let ranges = Condition::all(counters.iter().filter_map(|it| it.range())).substitute(self.passed)?;
+        let ranges = Condition::all(counters.iter().filter_map(|counter| counter.range())).substitute(self.passed)?;
         // The first and the last element coincide if a size is 1, which is not evidence.
         let bounds = counters.iter().filter_map(|counter| counter.bounds());
         let long = bounds.filter_map(|(lower, upper)| Condition::less(lower, upper)?.substitute(self.passed));
@@ -143,33 +157,38 @@ impl<'f> AliasedBody<'f, '_> {
         let mut orders = Vec::from_iter(is_later.then_some((common, Condition::True)));
         for carrier in unit.chain(common).map(|id| &unit.loops[id]) {
             let counter = carrier.counter.as_ref()?;
-            let (now, later) = (place_term(counter.variable), place_term(unit.twin(counter.variable)));
-            let (low, high) = if counter.step? > 0 { (now, later) } else { (later, now) };
+            let (write_iteration, read_iteration) =
+                (place_term(counter.variable), place_term(unit.twin(counter.variable)));
+            let (low, high) =
+                if counter.step? > 0 { (write_iteration, read_iteration) } else { (read_iteration, write_iteration) };
             orders.push((carrier.parent, Condition::less(&low, &high)?));
         }
         let mut cases = Vec::new();
         for (shared, order) in orders {
-            let later = unit.other_execution(shared);
-            let mut parts = vec![order, long.clone(), unit.domain(write), unit.domain(read).substitute(&later)?];
-            for (written, used) in write.subscripts.iter().zip(&read.subscripts) {
-                let ([first, last], [from, to]) = (ends(written)?, ends(used)?);
-                let is_shifted = shift(used, written).is_some();
-                for (written, used, is_below) in [(first, to, true), (last, from, false)] {
-                    let Some((written, used)) = written.zip(used) else { continue };
+            let later_execution = unit.other_execution(shared);
+            let mut parts =
+                vec![order, long.clone(), unit.domain(write), unit.domain(read).substitute(&later_execution)?];
+            for (write_subscript, read_subscript) in write.subscripts.iter().zip(&read.subscripts) {
+                let ([first, last], [from, to]) = (ends(write_subscript)?, ends(read_subscript)?);
+                let is_shifted = shift(read_subscript, write_subscript).is_some();
+                for (write_end, read_end, is_below) in [(first, to, true), (last, from, false)] {
+                    let Some((write_bound, read_bound)) = write_end.zip(read_end) else { continue };
                     // An unknown offset, such as a time level or an index array, usually keeps the elements apart.
-                    let distance = substitute(&difference(written, used)?, self.passed)?;
-                    let mut varies = |it| unit.value(it).origin != ValueOrigin::Counter && !unit.is_fixed_in(it, None);
+                    let distance = substitute(&difference(write_bound, read_bound)?, self.passed)?;
+                    let mut is_varying = |variable| {
+                        unit.value(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None)
+                    };
                     if !is_shifted && any_place(&distance, &mut is_free)
-                        || any_place(used, &mut varies)
-                        || is_flattened(used)
+                        || any_place(read_bound, &mut is_varying)
+                        || is_flattened(read_bound)
                     {
                         return None;
                     }
-                    let used = &substitute(used, &later)?;
+                    let read_bound = &substitute(read_bound, &later_execution)?;
                     parts.push(if is_below {
-                        Condition::at_most(written, used)
+                        Condition::at_most(write_bound, read_bound)
                     } else {
-                        Condition::at_most(used, written)
+                        Condition::at_most(read_bound, write_bound)
                     }?);
                 }
             }
@@ -183,14 +202,15 @@ impl<'f> AliasedBody<'f, '_> {
 /// Tests whether an array assignment reads a section that starts before the one that it writes. A compiler makes no
 /// temporary copy for two dummy arguments.
 fn trails(read: &DataAccess, write: &DataAccess) -> bool {
-    let sections = read.subscripts.iter().zip(&write.subscripts).filter(|it| matches!(it.1, AccessSubscript::Range(_)));
-    let mut shifts = sections.filter_map(|(used, written)| shift(used, written));
+    let sections =
+        read.subscripts.iter().zip(&write.subscripts).filter(|pair| matches!(pair.1, AccessSubscript::Range(_)));
+    let mut shifts = sections.filter_map(|(read_subscript, write_subscript)| shift(read_subscript, write_subscript));
     shifts.rfind(|&shift| shift != 0).is_some_and(|shift| shift < 0)
 }
 
 /// Returns the distance from the first written index to the first used one, if it is constant.
-fn shift(used: &AccessSubscript, written: &AccessSubscript) -> Option<i64> {
-    difference(ends(used)?[0]?, ends(written)?[0]?)?.as_constant()
+fn shift(read_subscript: &AccessSubscript, write_subscript: &AccessSubscript) -> Option<i64> {
+    difference(ends(read_subscript)?[0]?, ends(write_subscript)?[0]?)?.as_constant()
 }
 
 /// Tests whether a subscript is like `i + (j-1)*n`. Only the caller knows that its rows do not overlap.

@@ -47,7 +47,7 @@ impl<'f, 't> CallingFile<'f, 't> {
             let files = self.externals.files(name, self.context.tree()).into_iter();
             locations = files.map(|file| Some(ProcedureLocation::OtherFile { file, module: None, name })).collect();
         }
-        let signatures = |location| Some(self.signatures_at(location)).filter(|all| !all.is_empty());
+        let signatures = |location| Some(self.signatures_at(location)).filter(|candidates| !candidates.is_empty());
         let callees: Option<Vec<_>> = locations.into_iter().map(|location| location.and_then(signatures)).collect();
         Some(ResolvedCall { file: self, caller, site, callees: callees.unwrap_or_default().concat() })
     }
@@ -59,7 +59,7 @@ impl<'f, 't> CallingFile<'f, 't> {
                 Vec::from_iter(self.own[id].get_or_init(new).first())
             }
             ProcedureLocation::OtherFile { file, module, name } => {
-                self.signatures.named(module, name).into_iter().filter(|it| it.file == file).collect()
+                self.signatures.named(module, name).into_iter().filter(|signature| signature.file == file).collect()
             }
         }
     }
@@ -91,10 +91,10 @@ impl ResolvedCall<'_, '_> {
     pub(crate) fn inspect<T>(
         &self,
         callee: &Signature,
-        ask: impl FnOnce(ProcedureContext<'_, '_>) -> Option<T>,
+        inspect_body: impl FnOnce(ProcedureContext<'_, '_>) -> Option<T>,
     ) -> Option<T> {
         if let Some(ProcedureLocation::Here(id)) = self.site.known() {
-            return ask(ProcedureContext { id, ..self.caller });
+            return inspect_body(ProcedureContext { id, ..self.caller });
         }
         let (project, configuration) = (self.caller.file.view.project(), self.caller.file.view.configuration());
         let open = || {
@@ -105,9 +105,10 @@ impl ResolvedCall<'_, '_> {
         let view = self.file.opened.borrow_mut().entry(callee.file.clone()).or_insert_with(open).clone()?;
         let file = &FileContext::new(&view);
         let (procedures, text) = (file.accesses().procedures.public_procedures(), |name| view.tree().names.text(name));
-        let wanted = (callee.module.as_deref(), callee.name.as_str());
-        let &(id, ..) = procedures.iter().find(|&&(_, module, name)| (module.map(text), text(name)) == wanted)?;
-        ask(ProcedureContext { file, id })
+        let qualified_name = (callee.module.as_deref(), callee.name.as_str());
+        let &(id, ..) =
+            procedures.iter().find(|&&(_, module, name)| (module.map(text), text(name)) == qualified_name)?;
+        inspect_body(ProcedureContext { file, id })
     }
 
     /// Returns the actual argument of each dummy argument.
@@ -138,10 +139,12 @@ impl ResolvedCall<'_, '_> {
         matches!(symbol.kind, SymbolKind::Variable)
             && symbol.scope == self.caller.file.names().scope_of(tree.units[self.caller.id].last)
             && !(is_shared || symbol.is_dummy || symbol.is_result || symbol.is_pointer)
-            && mentions.filter(|it| it.is_read() && it.reference.parts[0].name.name == symbol.name).all(|mention| {
-                matches!(mention.context, MentionContext::Argument { procedure, .. }
+            && mentions.filter(|mention| mention.is_read() && mention.reference.parts[0].name.name == symbol.name).all(
+                |mention| {
+                    matches!(mention.context, MentionContext::Argument { procedure, .. }
                     if tree.names.text(procedure.parts[0].name.name) == self.site.name)
-            })
+                },
+            )
     }
 
     /// Returns the value of an integer constant, or 0 or 1 for a logical literal.

@@ -28,7 +28,8 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
         finding = mismatch(call, exact.first()?)?;
     }
     finding.remark(format!("'{name}' is defined in {}", paths::text(&callee.file)));
-    let has_rival = || call.file.signatures.named(None, name).iter().any(|other| mismatch(call, other).is_none());
+    let has_rival =
+        || call.file.signatures.named(None, name).iter().any(|definition| mismatch(call, definition).is_none());
     if callee.file.parent() != view.path().parent() && (callee.is_beside_program || has_rival()) {
         finding.lower(CallReason::OtherDefinition);
     }
@@ -41,33 +42,36 @@ fn mismatch(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> 
         wrong_type(call, actual.expression()?, dummy).or_else(|| scalar_for_array(call, actual.expression()?, dummy))
     });
     let worst = arguments.chain(wrong_result(call, callee)).min_by_key(|finding| Reverse(finding.severity));
-    let (passed, expected) = (site.interface.map_or(site.arguments.len(), |it| it.dummies.len()), callee.dummies.len());
-    if passed == expected {
+    let (actual_count, expected) =
+        (site.interface.map_or(site.arguments.len(), |interface| interface.dummies.len()), callee.dummies.len());
+    if actual_count == expected {
         return worst;
     }
-    let message = format!("'{}' is called with {}, but takes {expected}", site.name, counted(passed, "argument"));
-    let needed = callee.dummies.iter().skip(passed).find(|dummy| dummy.usage != DummyUsage::Unused);
-    let label = needed.map_or("called here".to_owned(), |dummy| format!("gets nothing for '{}'", dummy.name));
+    let message = format!("'{}' is called with {}, but takes {expected}", site.name, counted(actual_count, "argument"));
+    let missing_dummy = callee.dummies.iter().skip(actual_count).find(|dummy| dummy.usage != DummyUsage::Unused);
+    let label = missing_dummy.map_or("called here".to_owned(), |dummy| format!("gets nothing for '{}'", dummy.name));
     let mut finding = call.finding(&ARGUMENT_COUNT, site.span, &label, message);
     if let Some(shifted) = worst.filter(|worst| worst.severity > Severity::Note) {
         finding.remark(shifted.message);
-    } else if needed.is_none() {
-        finding.lower(if passed > expected { CallReason::SurplusArguments } else { CallReason::UnusedArgument });
+    } else if missing_dummy.is_none() {
+        finding.lower(if actual_count > expected { CallReason::SurplusArguments } else { CallReason::UnusedArgument });
     }
     Some(finding)
 }
 
-fn differ(one: ExpressionType, other: ExpressionType) -> bool {
-    one.category != other.category || one.kind.bytes().zip(other.kind.bytes()).is_some_and(|(one, other)| one != other)
+fn differ(left: ExpressionType, right: ExpressionType) -> bool {
+    left.category != right.category
+        || left.kind.bytes().zip(right.kind.bytes()).is_some_and(|(left_size, right_size)| left_size != right_size)
 }
 
 /// Returns the reason why a value of one type may be read correctly as another type.
-fn tolerance(call: &ResolvedCall<'_, '_>, one: ExpressionType, other: ExpressionType) -> Option<CallReason> {
-    if one.category != other.category {
-        return (!one.category.is_data() && !other.category.is_data()).then_some(CallReason::SameBits);
+fn tolerance(call: &ResolvedCall<'_, '_>, left: ExpressionType, right: ExpressionType) -> Option<CallReason> {
+    if left.category != right.category {
+        return (!left.category.is_data() && !right.category.is_data()).then_some(CallReason::SameBits);
     }
-    let is_promotion = (one.kind.min(other.kind), one.kind.max(other.kind)) == (TypeKind::Default, TypeKind::Bytes(8));
-    (is_promotion && (!one.category.is_data() || call.file.signatures.may_promote_reals))
+    let is_promotion =
+        (left.kind.min(right.kind), left.kind.max(right.kind)) == (TypeKind::Default, TypeKind::Bytes(8));
+    (is_promotion && (!left.category.is_data() || call.file.signatures.may_promote_reals))
         .then_some(CallReason::PromotedKind)
 }
 
@@ -78,10 +82,10 @@ fn wrong_result(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Findi
         (true, false) => ("is a subroutine, but is used as a function".to_owned(), None),
         (true, true) => {
             let symbol = call.caller.file.names().symbol(call.site.symbol?);
-            let own =
+            let declared_type =
                 call.file.types.of_symbol(symbol).filter(|_| !matches!(symbol.kind, SymbolKind::Generic { .. }))?;
-            let result = callee.result.filter(|&result| differ(own, result))?;
-            (format!("returns {result}, but has the type {own} here"), tolerance(call, own, result))
+            let result = callee.result.filter(|&result| differ(declared_type, result))?;
+            (format!("returns {result}, but has the type {declared_type} here"), tolerance(call, declared_type, result))
         }
     };
     let mut finding = call.finding(&ARGUMENT_TYPE, call.site.span, "called here", format!("'{}' {fault}", callee.name));
@@ -91,26 +95,26 @@ fn wrong_result(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Findi
 
 fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
     let (expected, symbol, names) = (dummy.type_?, call.symbol(actual), &call.caller.file.tree().names);
-    let given = call.file.types.of_expression(call.site.statement, actual).filter(|&it| differ(it, expected))?;
+    let actual_type =
+        call.file.types.of_expression(call.site.statement, actual).filter(|&type_| differ(type_, expected))?;
     let is_storage = symbol.is_some_and(|symbol| is_only_passed(call, symbol));
-    let is_data = |it: &Symbol| matches!(it.kind, SymbolKind::Variable | SymbolKind::Parameter(_));
-    if as_name(actual).is_some() && symbol.is_some_and(|it| !is_data(it)) {
+    let is_data = |declaration: &Symbol| matches!(declaration.kind, SymbolKind::Variable | SymbolKind::Parameter(_));
+    if as_name(actual).is_some() && symbol.is_some_and(|symbol| !is_data(symbol)) {
         return None;
     }
-    let is_zero =
-        matches!(&actual.kind, ExpressionKind::Literal(it) if names.text(it.text).chars().all(|c| "0.de+".contains(c)));
+    let is_zero = matches!(&actual.kind, ExpressionKind::Literal(literal) if names.text(literal.text).chars().all(|character| "0.de+".contains(character)));
     let is_array = symbol.is_some_and(|symbol| symbol.shape.is_some());
-    let is_reinterpreted =
-        given.category != expected.category && (symbol.is_some() || given.category == TypeCategory::Character);
-    let has_room = given.kind.bytes() >= expected.kind.bytes();
+    let is_reinterpreted = actual_type.category != expected.category
+        && (symbol.is_some() || actual_type.category == TypeCategory::Character);
+    let has_room = actual_type.kind.bytes() >= expected.kind.bytes();
     let is_narrowed = !dummy.is_array && !dummy.is_assigned && has_room;
     let result_fits =
         dummy.is_assigned && has_room && !matches!(expected.category, TypeCategory::Character | TypeCategory::Complex);
     let is_passed_on = dummy.usage == DummyUsage::PassedOn;
     let is_buffer =
         is_array && (is_storage || expected.category == TypeCategory::Character) || dummy.is_array && is_passed_on;
-    let is_real_part = given.category == TypeCategory::Complex
-        && !differ(ExpressionType { category: TypeCategory::Real, ..given }, expected);
+    let is_real_part = actual_type.category == TypeCategory::Complex
+        && !differ(ExpressionType { category: TypeCategory::Real, ..actual_type }, expected);
     let reason = if dummy.usage == DummyUsage::Unused {
         Some(CallReason::UnusedArgument)
     } else if is_reinterpreted && (dummy.is_array || is_passed_on) || is_buffer {
@@ -119,21 +123,24 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
         Some(CallReason::Placeholder)
     } else if is_storage && result_fits && call.is_ignored(actual) {
         Some(CallReason::IgnoredResult)
-    } else if is_narrowed && (is_zero || is_real_part || !given.category.is_data() && !expected.category.is_data()) {
+    } else if is_narrowed
+        && (is_zero || is_real_part || !actual_type.category.is_data() && !expected.category.is_data())
+    {
         Some(CallReason::SameBits)
     } else {
-        tolerance(call, given, expected)
+        tolerance(call, actual_type, expected)
     };
     let message =
-        format!("Argument '{}' of '{}' is {expected}, but the call passes {given}", dummy.name, call.site.name);
-    let mut finding = call.finding(&ARGUMENT_TYPE, actual.span, &format!("this is {given}"), message);
+        format!("Argument '{}' of '{}' is {expected}, but the call passes {actual_type}", dummy.name, call.site.name);
+    let mut finding = call.finding(&ARGUMENT_TYPE, actual.span, &format!("this is {actual_type}"), message);
     reason.into_iter().for_each(|reason| finding.lower(reason));
     Some(finding)
 }
 
 /// Tests whether the caller does nothing with a variable of its own but pass it to procedures.
 fn is_only_passed(call: &ResolvedCall<'_, '_>, symbol: &Symbol) -> bool {
-    let mut uses = call.caller.mentions().all().iter().filter(|it| it.reference.parts[0].name.name == symbol.name);
+    let mut uses =
+        call.caller.mentions().all().iter().filter(|mention| mention.reference.parts[0].name.name == symbol.name);
     matches!(symbol.kind, SymbolKind::Variable)
         && (symbol.shape.is_some() || !(symbol.is_dummy || symbol.in_common || symbol.use_associated))
         && uses.all(|mention| matches!(mention.context, MentionContext::Argument { .. }))
@@ -142,9 +149,13 @@ fn is_only_passed(call: &ResolvedCall<'_, '_>, symbol: &Symbol) -> bool {
 fn scalar_for_array(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
     let passed_extent = || call.value(call.site.arguments.get(dummy.sized_by?)?.expression()?)?.as_constant();
     let extent = dummy.extent.or_else(passed_extent).filter(|&extent| extent > 1)?;
-    call.file.types.of_expression(call.site.statement, actual).filter(|it| it.category != TypeCategory::Character)?;
+    call.file
+        .types
+        .of_expression(call.site.statement, actual)
+        .filter(|type_| type_.category != TypeCategory::Character)?;
     // Like an array element, these scalars may stand for the storage that follows them.
-    let is_alone = |it: &Symbol| it.is_scalar_variable() && !(it.is_dummy || it.in_common || it.equivalenced);
+    let is_alone =
+        |symbol: &Symbol| symbol.is_scalar_variable() && !(symbol.is_dummy || symbol.in_common || symbol.equivalenced);
     let is_scalar = matches!(actual.kind, ExpressionKind::Literal(_))
         || as_name(actual).is_some() && call.symbol(actual).is_some_and(is_alone);
     let message =

@@ -61,14 +61,20 @@ impl Calls {
             return Vec::new();
         }
         let sites = FileCalls::new(context.view, &self.program.calls);
-        let own = context.tree().units.iter().map(|_| OnceCell::new()).collect();
+        let local_signatures = context.tree().units.iter().map(|_| OnceCell::new()).collect();
         let (types, externals) = (FileTypes::new(context), sites.externals());
-        let file =
-            CallingFile { context, types, externals, signatures: &self.signatures, own, opened: Default::default() };
+        let file = CallingFile {
+            context,
+            types,
+            externals,
+            signatures: &self.signatures,
+            own: local_signatures,
+            opened: Default::default(),
+        };
         let (mut findings, mut swaps) = (Vec::new(), Vec::new());
         for procedure in context.procedures() {
-            let own_sites = procedure.statements().iter().flat_map(|&id| sites.sites(id));
-            let calls = Vec::from_iter(own_sites.filter_map(|site| file.resolve(procedure, site)));
+            let call_sites = procedure.statements().iter().flat_map(|&id| sites.sites(id));
+            let calls = Vec::from_iter(call_sites.filter_map(|site| file.resolve(procedure, site)));
             swaps.extend(swapped::swapped_calls(&calls));
             if !procedure.repeats_primary() {
                 findings.extend(optional::wrong_guards(procedure));

@@ -56,19 +56,20 @@ struct CallInput {
 /// Returns the finding on a call that omits an argument which the callee uses.
 pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
     let actuals = callee.optional_uses.first().and(call.site.interface).map(|_| call.actuals(callee))?;
-    let actual = |name: &str| callee.position(name).map(|at| actuals[at]);
+    let actual = |name: &str| callee.position(name).map(|position| actuals[position]);
     let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
-    let uses = callee.optional_uses.iter().filter(|used| actual(&used.dummy) == Some(None)).filter_map(|used| {
-        let passed = |variable| {
-            let CallInput { dummy, is_presence, .. } = used.inputs.iter().find(|input| input.variable == variable)?;
+    let uses = callee.optional_uses.iter().filter(|usage| actual(&usage.dummy) == Some(None)).filter_map(|usage| {
+        let passed_value = |variable| {
+            let CallInput { dummy, is_presence, .. } = usage.inputs.iter().find(|input| input.variable == variable)?;
             let Some(actual) = actual(dummy)? else { return is_presence.then(|| constant(0)) };
-            let may_be_absent =
-                call.symbol(actual).is_some_and(|it| it.is_optional || it.is_pointer || it.is_allocatable);
+            let may_be_absent = call
+                .symbol(actual)
+                .is_some_and(|symbol| symbol.is_optional || symbol.is_pointer || symbol.is_allocatable);
             if *is_presence { (!may_be_absent).then(|| constant(1)) } else { call.value(actual) }
         };
-        let is_certain = solver.is_impossible(&[used.avoided.substitute(&passed)?]);
-        ((is_certain || !used.is_tested) && solver.is_possible(&[used.reached.substitute(&passed)?]))
-            .then_some((used, is_certain))
+        let is_certain = solver.is_impossible(&[usage.avoided.substitute(&passed_value)?]);
+        ((is_certain || !usage.is_tested) && solver.is_possible(&[usage.reached.substitute(&passed_value)?]))
+            .then_some((usage, is_certain))
     });
     let (OptionalUse { dummy, location, .. }, is_certain) = uses.min_by_key(|&(_, is_certain)| !is_certain)?;
     let message = format!("'{}' uses the optional argument '{dummy}', which this call omits", callee.name);
@@ -83,10 +84,11 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
 /// Returns the uses of optional arguments that only a call can show to be wrong.
 pub(super) fn unguarded_uses(procedure: ProcedureContext<'_, '_>) -> Vec<OptionalUse> {
     let body = OptionalBody::new(procedure);
-    let plain = body.uses.iter().filter(|&&(id, name)| !body.has_mistaken_guard(id, name));
+    let candidates = body.uses.iter().filter(|&&(id, name)| !body.has_mistaken_guard(id, name));
     // In MERGE or a conditional expression, a test in the same statement selects the value.
-    let untested =
-        plain.filter(|&&(id, name)| body.is_in_action(id, name) || body.tests.iter().all(|&(at, _)| at != id));
+    let untested = candidates.filter(|&&(id, name)| {
+        body.is_in_action(id, name) || body.tests.iter().all(|&(test_statement, _)| test_statement != id)
+    });
     untested.filter_map(|&(id, name)| body.describe(id, name)).collect()
 }
 
@@ -95,11 +97,11 @@ pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> 
     let (body, tree) = (OptionalBody::new(procedure), procedure.file.tree());
     let locate = |span| Location::from_span(&tree.source.texts, span);
     let mut findings = Vec::from_iter(body.uses.iter().filter_map(|&(id, name)| {
-        let (tested, dummy) = (tree.names.text(body.wrong_guard(id, name)?), body.describe(id, name)?.dummy);
-        let fault = if tested == dummy {
+        let (tested_name, dummy) = (tree.names.text(body.wrong_guard(id, name)?), body.describe(id, name)?.dummy);
+        let fault = if tested_name == dummy {
             "in the expression that tests its presence".to_owned()
         } else {
-            format!("where only '{tested}' is known to be present")
+            format!("where only '{tested_name}' is known to be present")
         };
         let message = format!("The optional argument '{dummy}' is used {fault}");
         let mut finding = Finding::new(&ABSENT_OPTIONAL, locate(tree.statements[id].span), message);
@@ -131,10 +133,11 @@ impl<'f, 't> OptionalBody<'f, 't> {
     fn new(procedure: ProcedureContext<'f, 't>) -> Self {
         let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
         let mut body = OptionalBody { procedure, tree, references: Vec::new(), tests: Vec::new(), uses: Vec::new() };
-        let is_optional = |id, name| resolved.symbol_at(id, name).is_some_and(|it| resolved.symbol(it).is_optional);
-        let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|it| &it.dummies);
+        let is_optional =
+            |id, name| resolved.symbol_at(id, name).is_some_and(|symbol| resolved.symbol(symbol).is_optional);
+        let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|subprogram| &subprogram.dummies);
         if !dummies
-            .any(|it| matches!(it, DummyArgument::Name(it) if is_optional(tree.units[procedure.id].last, it.name)))
+            .any(|dummy| matches!(dummy, DummyArgument::Name(identifier) if is_optional(tree.units[procedure.id].last, identifier.name)))
         {
             return body;
         }
@@ -150,7 +153,8 @@ impl<'f, 't> OptionalBody<'f, 't> {
                 body.references.push((id, name.name));
                 if !(limits::exceeds!(body.uses.len(), MAX_USES)
                     || body.branches(id, name).any(|(condition, ..)| body.requires(condition, name.name))
-                    || reference.as_name().is_some() && references.iter().any(|it| body.may_omit(id, it, reference)))
+                    || reference.as_name().is_some()
+                        && references.iter().any(|call| body.may_omit(id, call, reference)))
                 {
                     body.uses.push((id, name));
                 }
@@ -167,7 +171,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
 
     /// Tests whether a condition is `present(name)`, or a conjunction with that operand.
     fn requires(&self, condition: &Expression, name: Name) -> bool {
-        as_reference(condition).and_then(|it| self.tested(it)) == Some(name)
+        as_reference(condition).and_then(|reference| self.tested(reference)) == Some(name)
             || operands(condition, BinaryOperator::And).any(|operand| self.requires(operand, name))
     }
 
@@ -175,23 +179,27 @@ impl<'f, 't> OptionalBody<'f, 't> {
     fn may_omit(&self, id: StatementId, call: &Reference, actual: &Reference) -> bool {
         let (names, resolved, callee) = (&self.tree.names, self.procedure.file.names(), call.parts[0].name.name);
         let mut arguments = call.arguments().enumerate();
-        let found =
-            arguments.find(|(_, it)| it.expression().and_then(as_reference).is_some_and(|it| std::ptr::eq(it, actual)));
-        let Some((position, argument)) = found else { return false };
-        let Some(symbol) = resolved.symbol_at(id, callee).map(|it| resolved.symbol(it)) else { return true };
+        let matching_argument = arguments.find(|(_, argument)| {
+            argument.expression().and_then(as_reference).is_some_and(|reference| std::ptr::eq(reference, actual))
+        });
+        let Some((position, argument)) = matching_argument else { return false };
+        let Some(symbol) = resolved.symbol_at(id, callee).map(|symbol| resolved.symbol(symbol)) else { return true };
         if let (SymbolKind::Intrinsic, Some(row)) = (&symbol.kind, intrinsics::procedure(names.text(callee))) {
             let dummy = argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names);
             return matches!(row.name, "present" | "merge")
-                || dummy.and_then(|at| row.arguments.get(at)).is_none_or(|it| it.is_optional);
+                || dummy
+                    .and_then(|index| row.arguments.get(index))
+                    .is_none_or(|intrinsic_dummy| intrinsic_dummy.is_optional);
         }
         let dummy = symbol.kind.interface().and_then(|interface| interface.dummy_for(argument, position, names));
         // A procedure of the same file may be known to read its own optional scalar without a test.
         let is_needed = || {
-            let location =
-                resolved.symbol_at(id, callee).and_then(|it| self.procedure.file.accesses().procedures.location(it));
-            let is_read = |it: &DataAccess| it.callee_read.is_some() && it.subscripts.is_empty();
-            let is_actual = |it: &&DataAccess| it.span.start == actual.parts[0].name.span.start;
-            location.is_some_and(|it| it.own_unit().is_some())
+            let location = resolved
+                .symbol_at(id, callee)
+                .and_then(|callee_symbol| self.procedure.file.accesses().procedures.location(callee_symbol));
+            let is_read = |access: &DataAccess| access.callee_read.is_some() && access.subscripts.is_empty();
+            let is_actual = |access: &&DataAccess| access.span.start == actual.parts[0].name.span.start;
+            location.is_some_and(|location| location.own_unit().is_some())
                 && self.procedure.accesses().within(id..=id).iter().filter(is_actual).any(is_read)
         };
         (symbol.shape.is_none() || call.parts.len() > 1)
@@ -209,8 +217,9 @@ impl<'f, 't> OptionalBody<'f, 't> {
         name: Identifier,
     ) -> impl Iterator<Item = (&'t Expression, StatementId, StatementId)> {
         let tree = self.tree;
-        let constructs = std::iter::successors(tree.construct_of[id], move |&it| tree.constructs[it].parent);
-        let blocks = constructs.map(move |it| &tree.constructs[it]).filter_map(move |construct| {
+        let constructs =
+            std::iter::successors(tree.construct_of[id], move |&construct| tree.constructs[construct].parent);
+        let blocks = constructs.map(move |construct| &tree.constructs[construct]).filter_map(move |construct| {
             Some((construct.branch_header(id).filter(|&header| header != id)?, construct.branch_end(id) - 1))
         });
         self.is_in_action(id, name).then_some((id, id)).into_iter().chain(blocks).filter_map(move |(header, last)| {
@@ -227,36 +236,43 @@ impl<'f, 't> OptionalBody<'f, 't> {
     fn wrong_guard(&self, id: StatementId, name: Identifier) -> Option<Name> {
         let excludes = |operand: &Expression| {
             let kind = &unparenthesised(operand).kind;
-            matches!(kind, ExpressionKind::Unary(UnaryOperator::Not, it) if self.requires(it, name.name))
+            matches!(kind, ExpressionKind::Unary(UnaryOperator::Not, negated_operand) if self.requires(negated_operand, name.name))
         };
         let mut is_beside_test = false;
-        walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |it| {
-            is_beside_test |= it.span.encloses(name.span)
-                && (self.requires(it, name.name) || operands(it, BinaryOperator::Or).any(excludes));
+        walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
+            is_beside_test |= expression.span.encloses(name.span)
+                && (self.requires(expression, name.name) || operands(expression, BinaryOperator::Or).any(excludes));
         });
         if is_beside_test {
             return Some(name.name);
         }
         let (condition, header, last) = self.branches(id, name).next()?;
-        let others = self.references.iter().filter(|(at, used)| (header..=last).contains(at) && *used != name.name);
-        self.tested(as_reference(condition)?).filter(|_| last <= header + MAX_BRANCH && others.count() == 1)
+        let other_references = self.references.iter().filter(|(statement, referenced_name)| {
+            (header..=last).contains(statement) && *referenced_name != name.name
+        });
+        self.tested(as_reference(condition)?).filter(|_| last <= header + MAX_BRANCH && other_references.count() == 1)
     }
 
     /// Tests whether the wrong guard of a use is evidently a slip: it is in the same expression, or repeats a test.
     fn has_mistaken_guard(&self, id: StatementId, name: Identifier) -> bool {
-        let is_repeated = |tested| self.tests.iter().filter(|&&(_, other)| other == tested).count() > 1;
-        self.wrong_guard(id, name).is_some_and(|tested| tested == name.name || is_repeated(tested))
+        let is_repeated =
+            |tested_name| self.tests.iter().filter(|&&(_, other_name)| other_name == tested_name).count() > 1;
+        self.wrong_guard(id, name).is_some_and(|tested_name| tested_name == name.name || is_repeated(tested_name))
     }
 
     /// Returns the conditions of a use, unless the argument is or may be known to be present there.
     fn describe(&self, id: StatementId, name: Identifier) -> Option<OptionalUse> {
         let (tree, file, unit) = (self.tree, self.procedure.file, self.procedure.accesses());
-        let is_certain =
-            |it: &&DataAccess| !it.is_whole || !matches!(it.kind, AccessKind::MayRead | AccessKind::MayWrite);
-        let access = unit.within(id..=id).iter().filter(is_certain).find(|it| it.span.start == name.span.start)?;
-        let tests = Vec::from_iter(self.tests.iter().filter_map(|&(at, tested)| (tested == name.name).then_some(at)));
+        let is_certain = |access: &&DataAccess| {
+            !access.is_whole || !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite)
+        };
+        let access =
+            unit.within(id..=id).iter().filter(is_certain).find(|access| access.span.start == name.span.start)?;
+        let tests = Vec::from_iter(
+            self.tests.iter().filter_map(|&(statement, tested_name)| (tested_name == name.name).then_some(statement)),
+        );
         let is_asserted =
-            tests.iter().any(|&it| it < id && matches!(tree.statements[it].kind, StatementKind::Call { .. }));
+            tests.iter().any(|&test| test < id && matches!(tree.statements[test].kind, StatementKind::Call { .. }));
         if is_asserted
             || unit.has_entry
             || file.accesses().hidden.may_hide(name.name, tree.units[self.procedure.id].first, id)
@@ -272,33 +288,44 @@ impl<'f, 't> OptionalBody<'f, 't> {
             (is_presence || is_value).then(|| CallInput { variable, dummy: name.to_owned(), is_presence })
         };
         let dummy = tree.names.text(name.name).to_owned();
-        let absent = |variable| input(variable).filter(|it| it.dummy == dummy && it.is_presence).map(|_| constant(0));
+        let absent = |variable| {
+            input(variable)
+                .filter(|call_input| call_input.dummy == dummy && call_input.is_presence)
+                .map(|_| constant(0))
+        };
         // A branch that reacts to the absence with a call or a message may end the program.
-        let may_stop = unit.possible_stops.iter().filter_map(|(at, guard)| (*at < id).then_some(guard));
-        let handlers = may_stop.filter(|guard| guard.any_place(&mut |it| absent(it).is_some()));
-        let reached = Condition::all(handlers.map(Condition::not).chain([unit.domain(access)])).substitute(&absent)?;
-        if reached == Condition::False {
+        let may_stop = unit.possible_stops.iter().filter_map(|(statement, guard)| (*statement < id).then_some(guard));
+        let handlers = may_stop.filter(|guard| guard.any_place(&mut |variable| absent(variable).is_some()));
+        let path_condition =
+            Condition::all(handlers.map(Condition::not).chain([unit.domain(access)])).substitute(&absent)?;
+        if path_condition == Condition::False {
             return None;
         }
-        let earlier = self.procedure.statements().iter().take_while(|&&it| it < id);
-        let stops = earlier.filter(|&&it| matches!(tree.statements[it].kind.executed(), StatementKind::Stop { .. }));
+        let earlier = self.procedure.statements().iter().take_while(|&&statement| statement < id);
+        let stops = earlier
+            .filter(|&&statement| matches!(tree.statements[statement].kind.executed(), StatementKind::Stop { .. }));
         let survived = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
         // A caller that omits an array often passes zero as its length.
-        let bounds = unit.chain(access.innermost).map(|it| unit.loops[it].counter.as_ref()?.bounds());
+        let bounds = unit.chain(access.innermost).map(|loop_id| unit.loops[loop_id].counter.as_ref()?.bounds());
         let is_empty =
-            bounds.map(|it| it.and_then(|(low, high)| Condition::less(high, low)).unwrap_or(Condition::True));
+            bounds.map(|range| range.and_then(|(low, high)| Condition::less(high, low)).unwrap_or(Condition::True));
         let is_skipped = if access.is_masked && !access.is_whole { Condition::True } else { access.guard.not() };
         let avoided =
             Condition::all(survived.chain([Condition::any(is_empty.chain([is_skipped]))])).substitute(&absent)?;
         let mut inputs = Vec::new();
-        [&reached, &avoided].iter().for_each(|it| it.each_place(|variable| inputs.extend(input(variable))));
+        [&path_condition, &avoided]
+            .iter()
+            .for_each(|condition| condition.each_place(|variable| inputs.extend(input(variable))));
         let location = Location::from_span(&tree.source.texts, name.span);
-        Some(OptionalUse { dummy, location, reached, avoided, inputs, is_tested: !tests.is_empty() })
+        Some(OptionalUse { dummy, location, reached: path_condition, avoided, inputs, is_tested: !tests.is_empty() })
     }
 }
 
 /// Returns the operands of a chain of one logical operator, and nothing for any other expression.
 fn operands(expression: &Expression, operator: BinaryOperator) -> impl Iterator<Item = &Expression> {
     let chain = if let ExpressionKind::Binary(chain) = &unparenthesised(expression).kind { Some(chain) } else { None };
-    chain.filter(|it| it.rest.iter().all(|link| link.0 == operator)).into_iter().flat_map(|it| it.operands())
+    chain
+        .filter(|operations| operations.rest.iter().all(|link| link.0 == operator))
+        .into_iter()
+        .flat_map(|operations| operations.operands())
 }

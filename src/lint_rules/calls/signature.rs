@@ -80,8 +80,13 @@ impl Signature {
             let StatementKind::Entry { name, dummies, suffix } = &tree.statements[id].kind else { return None };
             Some(new(name.name, dummies, suffix, Vec::new()))
         });
-        let own = tree.subprogram(procedure.id).into_iter();
-        own.map(|it| new(it.name.name, &it.dummies, &it.suffix, unguarded_uses(procedure))).chain(entries).collect()
+        let subprogram = tree.subprogram(procedure.id).into_iter();
+        subprogram
+            .map(|subprogram| {
+                new(subprogram.name.name, &subprogram.dummies, &subprogram.suffix, unguarded_uses(procedure))
+            })
+            .chain(entries)
+            .collect()
     }
 
     /// Returns the position of a dummy argument.
@@ -98,24 +103,29 @@ fn describe_dummies(
     let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
     let unit = &tree.units[procedure.id];
     let (mut dummies, mut positions) = (vec![SignatureDummy::default(); list.len()], FxHashMap::default());
-    for (position, (dummy, written)) in dummies.iter_mut().zip(list).enumerate() {
-        let DummyArgument::Name(name) = written else { continue };
+    for (position, (dummy, argument)) in dummies.iter_mut().zip(list).enumerate() {
+        let DummyArgument::Name(name) = argument else { continue };
         let Some(symbol) = resolved.symbol_at(unit.last, name.name).map(|id| resolved.symbol(id)) else { continue };
         positions.insert(name.name, position);
         dummy.name = tree.names.text(name.name).to_owned();
         dummy.type_ = types.of_symbol(symbol).filter(|_| matches!(symbol.kind, SymbolKind::Variable));
         dummy.is_array = symbol.shape.is_some();
         let bounds = symbol.shape.as_ref().and_then(|shape| shape.bounds.first());
-        dummy.extent = bounds.and_then(|it| it.upper?.checked_sub(it.lower?)?.checked_add(1));
+        dummy.extent = bounds
+            .and_then(|first_dimension| first_dimension.upper?.checked_sub(first_dimension.lower?)?.checked_add(1));
     }
     let (mut branch_end, count) = (None, if list.is_empty() { 0 } else { unit.last.index() });
     for id in (unit.first.index()..count).map(StatementId::new) {
         let kind = &tree.statements[id].kind;
         let is_in_branch = Some(id) <= branch_end;
-        let construct = tree.construct_of[id].map(|it| &tree.constructs[it]);
-        branch_end = branch_end.max(construct.filter(|it| it.kind != ConstructKind::Do).map(|it| it.last));
+        let construct = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
+        branch_end = branch_end
+            .max(construct.filter(|construct| construct.kind != ConstructKind::Do).map(|construct| construct.last));
         walk_references(&tree.names, kind, &mut |reference, access| {
-            let Some(dummy) = positions.get(&reference.parts[0].name.name).map(|&at| &mut dummies[at]) else { return };
+            let Some(dummy) = positions.get(&reference.parts[0].name.name).map(|&position| &mut dummies[position])
+            else {
+                return;
+            };
             dummy.is_assigned |= access.is_of_variable();
             let is_in_action = kind.action().is_some_and(|action| action.span.encloses(reference.parts[0].name.span));
             let direct = if is_in_branch || is_in_action { DummyUsage::InBranch } else { DummyUsage::Always };
@@ -157,27 +167,34 @@ impl ProgramSignatures {
     pub(super) fn new(files: &[(&Path, &FileSignatures)]) -> Self {
         let mut by_name: FxHashMap<String, Vec<Signature>> = FxHashMap::default();
         for signature in files.iter().flat_map(|(_, file)| &file.0) {
-            let known = by_name.entry(signature.name.clone()).or_default();
-            if !known.iter().rev().take_while(|it| it.file == signature.file).any(|it| it == signature) {
-                known.push(signature.clone());
+            let definitions = by_name.entry(signature.name.clone()).or_default();
+            if !definitions
+                .iter()
+                .rev()
+                .take_while(|definition| definition.file == signature.file)
+                .any(|definition| definition == signature)
+            {
+                definitions.push(signature.clone());
             }
         }
-        let types = by_name.values().flatten().flat_map(|it| &it.dummies).filter_map(|dummy| dummy.type_);
-        let reals = types.filter(|type_| type_.category == TypeCategory::Real);
-        let defaults = reals.clone().filter(|type_| type_.kind == TypeKind::Default).count();
-        ProgramSignatures { may_promote_reals: defaults * PROMOTION_RATIO > reals.count(), by_name }
+        let types = by_name.values().flatten().flat_map(|signature| &signature.dummies).filter_map(|dummy| dummy.type_);
+        let real_types = types.filter(|type_| type_.category == TypeCategory::Real);
+        let defaults = real_types.clone().filter(|type_| type_.kind == TypeKind::Default).count();
+        ProgramSignatures { may_promote_reals: defaults * PROMOTION_RATIO > real_types.count(), by_name }
     }
 
     /// Returns the cache for results that may also depend on the signatures.
     pub(super) fn extend_cache(&self, cache: &ResultCache) -> ResultCache {
         let mut digests = FactDigests::default();
-        self.by_name.iter().for_each(|(name, all)| digests.add(FactKey::new(FactKind::Procedure, name), all));
+        self.by_name
+            .iter()
+            .for_each(|(name, signatures)| digests.add(FactKey::new(FactKind::Procedure, name), signatures));
         cache.with_facts(Arc::new(digests)).with_common_fact(&self.may_promote_reals)
     }
 
     /// Returns the signatures of the procedures with a name in a module, or of the external ones.
     pub(super) fn named(&self, module: Option<&str>, name: &str) -> Vec<&Signature> {
         FactKey::new(FactKind::Procedure, name).record();
-        self.by_name.get(name).into_iter().flatten().filter(|it| it.module.as_deref() == module).collect()
+        self.by_name.get(name).into_iter().flatten().filter(|signature| signature.module.as_deref() == module).collect()
     }
 }

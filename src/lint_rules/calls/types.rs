@@ -27,13 +27,13 @@ impl<'t> FileTypes<'t> {
                     if resolved.constant(tree, id, kind).is_none())
             };
             let kind = &statement.kind;
-            matches!(kind, StatementKind::TypeDeclaration(it) if is_unknown(&it.type_spec))
-                || matches!(kind, StatementKind::Implicit(ImplicitRule::Types(all))
-                    if all.iter().any(|it| is_unknown(&it.0)))
+            matches!(kind, StatementKind::TypeDeclaration(declaration) if is_unknown(&declaration.type_spec))
+                || matches!(kind, StatementKind::Implicit(ImplicitRule::Types(rules))
+                    if rules.iter().any(|rule| is_unknown(&rule.0)))
         });
         let lacks_text = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none());
         let is_incomplete =
-            lacks_text && !tree.statements.iter().any(|it| matches!(it.kind, StatementKind::Implicit(_)));
+            lacks_text && !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Implicit(_)));
         let unstated = if has_unknown || lacks_text { TypeKind::Unknown } else { TypeKind::Default };
         FileTypes { tree, resolved, unstated, is_incomplete }
     }

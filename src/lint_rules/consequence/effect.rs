@@ -129,26 +129,26 @@ impl<'a, 't> ValueTrace<'a, 't> {
         }
         let unit = self.unit();
         let store = unit.within(id..=id).last().filter(|access| access.kind == AccessKind::Write)?;
-        let (symbol, all) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
+        let (symbol, accesses) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
         let (variable, is_confined) =
             (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.id, symbol));
         if variable.is_allocatable && store.is_whole {
             // The value may determine the size or the length.
             return None;
         }
-        let later = &all[all.partition_point(|access| access.statement <= id)..];
+        let later_accesses = &accesses[accesses.partition_point(|access| access.statement <= id)..];
         let replaces = |next: &&DataAccess| {
             overwrites(next) && next.innermost == store.innermost && store.guard.evidently_implies(&next.guard)
         };
         let has_alias = variable.is_pointer || variable.is_target || variable.equivalenced;
-        if let Some(end) = later.iter().position(replaces)
-            && (is_confined || !has_alias && !self.has_call(id, later[end].statement))
-            && !self.file.has_unlisted_use(self.id, symbol, [id, later[end].statement])
+        if let Some(end) = later_accesses.iter().position(replaces)
+            && (is_confined || !has_alias && !self.has_call(id, later_accesses[end].statement))
+            && !self.file.has_unlisted_use(self.id, symbol, [id, later_accesses[end].statement])
         {
-            return self.of_reads(&later[..end]);
+            return self.of_reads(&later_accesses[..end]);
         }
         let is_repeated = store.innermost.is_some() || unit.cycle_around(id).is_some() || variable.is_saved;
-        if is_confined { self.of_reads(if is_repeated { &all } else { later }) } else { None }
+        if is_confined { self.of_reads(if is_repeated { &accesses } else { later_accesses }) } else { None }
     }
 
     /// Tests whether a statement from `first` to `last` may call a procedure.
@@ -169,16 +169,21 @@ impl<'a, 't> ValueTrace<'a, 't> {
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
         let control = |position: usize, keyword: &str| {
-            let is_named = |it: &&IoControl| it.keyword.is_some_and(|it| tree.names.text(it.name) == keyword);
-            let positional = output.control.get(position).filter(|it| it.keyword.is_none());
+            let is_named = |specifier: &&IoControl| {
+                specifier.keyword.is_some_and(|identifier| tree.names.text(identifier.name) == keyword)
+            };
+            let positional = output.control.get(position).filter(|specifier| specifier.keyword.is_none());
             positional.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
         };
         let resolved = self.file.procedures.resolved;
         let is_string = |name| {
-            resolved.symbol_at(id, name).and_then(|it| resolved.symbol(it).type_).is_some_and(|it| it.is_character())
+            resolved
+                .symbol_at(id, name)
+                .and_then(|symbol| resolved.symbol(symbol).type_)
+                .is_some_and(|type_| type_.is_character())
         };
         let is_log = |unit: &Expression| {
-            as_name(unit).is_some_and(|it| has_word(tree.names.text(it), LOG_WORDS) && !is_string(it))
+            as_name(unit).is_some_and(|name| has_word(tree.names.text(name), LOG_WORDS) && !is_string(name))
                 || resolved.constant(tree, id, unit) == Some(ERROR_UNIT)
         };
         let (is_logged, format) = match output.operation {
@@ -192,7 +197,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let guard = unit.points(id).last().map_or(&Condition::True, |point| &point.guard);
         let is_switch = |test: &Condition| {
             !matches!(test, Condition::Logical(_, false))
-                && test.any_place(&mut |it| has_word(&unit.value(it).text, DIAGNOSTIC_WORDS))
+                && test.any_place(&mut |variable| has_word(&unit.value(variable).text, DIAGNOSTIC_WORDS))
         };
         let may_be_skipped = *guard != Condition::True || tree.units[self.id].kind != UnitKind::MainProgram;
         is_logged && !texts.is_empty()
@@ -204,23 +209,23 @@ impl<'a, 't> ValueTrace<'a, 't> {
 
     /// Tests whether a statement is in a short branch that begins with an error message, or that stops the program.
     fn is_in_error_branch(&self, id: StatementId) -> bool {
-        let (tree, own) = (self.tree, self.file.procedures.statements(self.id));
-        let Some(construct) = tree.construct_of[id].map(|it| &tree.constructs[it]) else { return false };
+        let (tree, statements) = (self.tree, self.file.procedures.statements(self.id));
+        let Some(construct) = tree.construct_of[id].map(|construct| &tree.constructs[construct]) else { return false };
         let ends = [construct.branch_header(id).unwrap_or(id) + 1, construct.branch_end(id)];
-        let [start, end] = ends.map(|end| own.partition_point(|&it| it < end));
-        let Some(branch @ &[.., last]) = own.get(start..end) else { return false };
+        let [start, end] = ends.map(|end| statements.partition_point(|&statement| statement < end));
+        let Some(branch @ &[.., last]) = statements.get(start..end) else { return false };
         let stops = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);
         matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase)
             && branch.len() <= MAX_REPORT
             && (reports_error(&opening_message(tree, branch))
-                || stops && StopReport::new(tree, own, last).may_be_failure())
+                || stops && StopReport::new(tree, statements, last).may_be_failure())
     }
 
     /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
     fn format_text(&self, id: StatementId, format: &Expression) -> Option<String> {
         let (tree, procedures) = (self.tree, &self.file.procedures);
         let Some(label) = procedures.resolved.constant(tree, id, format) else { return literal_text(tree, format) };
-        let mut statements = procedures.statements(self.id).iter().map(|&own| &tree.statements[own]);
+        let mut statements = procedures.statements(self.id).iter().map(|&statement| &tree.statements[statement]);
         let labelled = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
         if let StatementKind::Format(text) = labelled.kind { Some(tree.names.text(text).to_owned()) } else { None }
     }
@@ -236,7 +241,8 @@ pub(crate) fn only_nullifies(file: &FileAccesses<'_>, id: StatementId) -> bool {
 fn nullified_if_associated(file: &FileAccesses<'_>, id: StatementId) -> Option<SymbolId> {
     let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
     let intrinsic = |expression, name: &str| {
-        let call = as_reference(expression).filter(|it| tree.names.text(it.parts[0].name.name) == name)?;
+        let call =
+            as_reference(expression).filter(|reference| tree.names.text(reference.parts[0].name.name) == name)?;
         (resolved.classify(tree, id, call)[..] == [PartClass::Intrinsic]).then_some(call)
     };
     let (condition, action, last) = match &tree.statements[id].kind {
@@ -253,14 +259,15 @@ fn nullified_if_associated(file: &FileAccesses<'_>, id: StatementId) -> Option<S
         _ => return None,
     };
     let name = pointer.as_name()?.name;
-    let tested = intrinsic(condition, "associated")?.arguments().map(|it| it.expression().and_then(as_name));
+    let tested_names =
+        intrinsic(condition, "associated")?.arguments().map(|argument| argument.expression().and_then(as_name));
     let symbol = resolved.symbol_at(id, name)?;
-    (tested.eq([Some(name)]) && !HiddenText::new(tree).may_hide(name, id, last)).then_some(symbol)
+    (tested_names.eq([Some(name)]) && !HiddenText::new(tree).may_hide(name, id, last)).then_some(symbol)
 }
 
 /// Tests whether a word of a lower-case text begins or ends with one of `parts`.
 fn has_word(text: &str, parts: &[&str]) -> bool {
-    let mut words = text.split(|it: char| !it.is_ascii_alphabetic());
+    let mut words = text.split(|character: char| !character.is_ascii_alphabetic());
     words.any(|word| parts.iter().any(|&part| word.starts_with(part) || word.ends_with(part)))
 }
 

@@ -54,15 +54,16 @@ impl<'a, 't> Feasibility<'a, 't> {
         let paths = tree.unit_of[id].and_then(|unit| self.units[unit].get_or_init(|| self.paths(unit)).as_ref());
         let Some(paths) = paths else { return false };
         // Control comes to ELSE IF and CASE from the start of the construct, and not from the preceding statement.
-        let headers = tree.construct_of[id].map(|it| &tree.constructs[it].headers);
-        let points = paths.unit.points(headers.filter(|it| it.contains(&id)).map_or(id, |it| it[0]));
+        let headers = tree.construct_of[id].map(|construct| &tree.constructs[construct].headers);
+        let points =
+            paths.unit.points(headers.filter(|headers| headers.contains(&id)).map_or(id, |headers| headers[0]));
         let is_in_action = tree.statements[id].kind.action().is_some_and(|action| site.is_within(tree, action.span));
         let Some(point) = (if is_in_action { points.last() } else { points.first() }) else { return false };
         let ranges = paths.ranges(point.innermost);
-        let reached = Condition::all([point.guard.clone(), ranges.clone()]);
-        let values = self.values_in(paths, &reached, &mut 0);
+        let path_condition = Condition::all([point.guard.clone(), ranges.clone()]);
+        let values = self.values_in(paths, &path_condition, &mut 0);
         let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
-        solver.is_impossible(&[reached, values]) || solver.is_impossible(&[ranges, paths.valid_extents(id)])
+        solver.is_impossible(&[path_condition, values]) || solver.is_impossible(&[ranges, paths.valid_extents(id)])
     }
 
     fn paths(&self, id: UnitId) -> Option<UnitPaths> {
@@ -80,8 +81,8 @@ impl<'a, 't> Feasibility<'a, 't> {
             let statement = &tree.statements[id];
             let StatementKind::Assignment { target, value } = statement.kind.executed() else { return None };
             // A probe is evaluated before jumps and implicit effects arrive at its statement.
-            let is_plain = statement.label.is_none() && procedures.implicit_effects(id..=id).is_empty();
-            (is_plain && target.as_name().is_some()).then_some((id, value))
+            let can_probe = statement.label.is_none() && procedures.implicit_effects(id..=id).is_empty();
+            (can_probe && target.as_name().is_some()).then_some((id, value))
         };
         let probes = Vec::from_iter(statements.iter().filter_map(probe));
         let (unit, terms) = self.file.unit_with_values(id, &probes);
@@ -126,7 +127,7 @@ impl<'a, 't> Feasibility<'a, 't> {
             }
             let ranges = if uses_ranges { paths.ranges(write.innermost) } else { Condition::True };
             let (value, operands) = paths.written(write, variable, &ranges, *copies)?;
-            let operands = operands.into_iter().filter(|&it| paths.unit.value(it).operands != info.operands);
+            let operands = operands.into_iter().filter(|&operand| paths.unit.value(operand).operands != info.operands);
             let facts = operands.filter_map(|operand| self.value_of(paths, operand, copies));
             alternatives.push(Condition::all(facts.chain([value])));
         }
@@ -169,8 +170,10 @@ impl UnitPaths {
     /// Returns the condition that no array of a statement is declared with a negative extent. A loop such as
     /// `do k = n, -1` would run only if `a(n)` were.
     fn valid_extents(&self, id: StatementId) -> Condition {
-        let bounds = self.unit.within(id..=id).iter().filter_map(|it| self.unit.bounds.get(&it.variable.symbol));
-        let distances = bounds.flatten().filter_map(|it| difference(it.upper.as_ref()?, it.lower.as_ref()?));
+        let bounds =
+            self.unit.within(id..=id).iter().filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
+        let distances =
+            bounds.flatten().filter_map(|dimension| difference(dimension.upper.as_ref()?, dimension.lower.as_ref()?));
         let variable = distances.filter(|distance| distance.as_constant().is_none());
         Condition::all(variable.filter_map(|distance| Condition::at_most(&constant(-1), &distance)))
     }
@@ -186,9 +189,14 @@ impl UnitPaths {
     ) -> Option<(Condition, Vec<SymbolicVariable>)> {
         let rename = |original| {
             let is_fixed = matches!(self.unit.value(original).origin, ValueOrigin::Entry(_));
-            (!is_fixed).then(|| place_term((0..copy).fold(original, |it, _| self.unit.twin(it))))
+            (!is_fixed).then(|| place_term((0..copy).fold(original, |version, _| self.unit.twin(version))))
         };
-        let mut counters = self.unit.loops.iter().filter(|it| it.header == write.statement).flat_map(|it| &it.counter);
+        let mut counters = self
+            .unit
+            .loops
+            .iter()
+            .filter(|do_loop| do_loop.header == write.statement)
+            .flat_map(|do_loop| &do_loop.counter);
         let counter = counters.find(|counter| counter.symbol == write.variable.symbol);
         let stored = counter.map(|counter| &counter.first).or_else(|| self.assigned.get(&write.statement))?;
         let (value, stored) = (place_term(variable), substitute(stored, &rename)?);

@@ -43,7 +43,7 @@ pub fn lower_harmless(file: &FileContext<'_>, program: Option<&ProgramModel>, fi
     let judge = Consequences { file, program, statements, is_infeasible: &is_infeasible };
     for finding in findings.iter_mut().filter(|finding| is_ranked(finding)) {
         // A file that is included twice has two statements at one location, and both must be harmless.
-        let reasons: Option<Vec<_>> = judge.sites(&finding.location).map(|it| judge.reason(finding, &it)).collect();
+        let reasons: Option<Vec<_>> = judge.sites(&finding.location).map(|site| judge.reason(finding, &site)).collect();
         if let Some(reason) = reasons.into_iter().flatten().max() {
             finding.lower(reason);
         }
@@ -82,8 +82,10 @@ impl Consequences<'_, '_> {
         let (texts, span) = (&tree.source.texts, move |id: StatementId| tree.statements[id].span);
         texts.all().iter().filter(move |text| text.path == location.path).filter_map(move |text| {
             let line_start = text.base + text.line_start(location.start.line);
-            let later = &self.statements[self.statements.partition_point(|&id| span(id).end <= line_start)..];
-            let mut in_text = later.iter().take_while(|&&id| texts.text_at(span(id).start).base == text.base);
+            let later_statements =
+                &self.statements[self.statements.partition_point(|&id| span(id).end <= line_start)..];
+            let mut in_text =
+                later_statements.iter().take_while(|&&id| texts.text_at(span(id).start).base == text.base);
             let &statement = in_text.find(|&&id| texts.locate(span(id)).2 > location.start)?;
             Some(FaultSite { statement, location: location.clone() })
         })
@@ -100,14 +102,14 @@ impl Consequences<'_, '_> {
         }
         let mut trace = ValueTrace::new(self.file.accesses(), unit, self.is_infeasible);
         if finding.rule.harm == Harm::Variable {
-            let Some(blamed) = self.blamed_access(finding, unit) else { return unreachable(unit) };
-            if self.other_readers(unit, blamed).any(|other| unreachable(other).is_none()) {
+            let Some(faulty_access) = self.blamed_access(finding, unit) else { return unreachable(unit) };
+            if self.other_readers(unit, faulty_access).any(|reader| unreachable(reader).is_none()) {
                 return None;
             }
-            return unreachable(unit).or_else(|| trace.of_variable(&self.like_accesses(unit, blamed)));
+            return unreachable(unit).or_else(|| trace.of_variable(&self.like_accesses(unit, faulty_access)));
         }
         // The labels after a fault may show further places that have it, or a twin that may be the wrong one.
-        let marks = finding.marks.iter().filter(|it| it.is_primary || it.location.start > finding.location.end);
+        let marks = finding.marks.iter().filter(|mark| mark.is_primary || mark.location.start > finding.location.end);
         let locations = marks.map(|mark| &mark.location).chain(&finding.repeats).chain([finding.suspect()]);
         let sites = locations.flat_map(|location| self.sites(location));
         let sites = Vec::from_iter(sites.filter(|site| tree.unit_of[site.statement] == Some(unit)));
@@ -124,20 +126,26 @@ impl Consequences<'_, '_> {
     /// Tests whether a statement that reads a missing element also writes an element, or uses one as a subscript.
     fn may_access_wrong_memory(&self, unit: UnitId, id: StatementId) -> bool {
         let accesses = self.file.accesses().unit(unit);
-        accesses.within(id..=id).iter().any(|it| !it.is_whole && (it.kind.may_write() || accesses.is_subscript(it)))
+        accesses
+            .within(id..=id)
+            .iter()
+            .any(|access| !access.is_whole && (access.kind.may_write() || accesses.is_subscript(access)))
     }
 
     /// Tests whether a feasible access lies between a blamed one and the next ALLOCATE of its variable.
-    fn is_used_unallocated(&self, unit: UnitId, blamed: &DataAccess) -> bool {
-        let mut accesses =
-            self.accesses_from(unit, blamed).into_iter().take_while(|it| it.kind != AccessKind::Allocate);
+    fn is_used_unallocated(&self, unit: UnitId, faulty_access: &DataAccess) -> bool {
+        let mut accesses = self
+            .accesses_from(unit, faulty_access)
+            .into_iter()
+            .take_while(|access| access.kind != AccessKind::Allocate);
         accesses.any(|access| !(self.is_infeasible)(&FaultSite::of_access(self.file.tree(), access)))
     }
 
     /// Returns the accesses to the variable of a blamed access, from its statement on.
-    fn accesses_from(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
-        let is_later =
-            |it: &&DataAccess| it.variable.symbol == blamed.variable.symbol && it.statement >= blamed.statement;
+    fn accesses_from(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
+        let is_later = |access: &&DataAccess| {
+            access.variable.symbol == faulty_access.variable.symbol && access.statement >= faulty_access.statement
+        };
         self.file.accesses().unit(unit).accesses.iter().filter(is_later).collect()
     }
 
@@ -150,26 +158,29 @@ impl Consequences<'_, '_> {
     }
 
     /// Returns the other procedures that read the variable of a blamed read.
-    fn other_readers(&self, unit: UnitId, blamed: &DataAccess) -> impl Iterator<Item = UnitId> {
-        let (file, symbol) = (self.file.accesses(), blamed.variable.symbol);
-        let others = match blamed.kind.may_read() {
+    fn other_readers(&self, unit: UnitId, faulty_access: &DataAccess) -> impl Iterator<Item = UnitId> {
+        let (file, symbol) = (self.file.accesses(), faulty_access.variable.symbol);
+        let candidates = match faulty_access.kind.may_read() {
             true if file.procedures.is_local(unit, self.file.names().symbol(symbol)) => file.contained(unit).to_vec(),
             true => self.file.tree().executable_units(),
             false => Vec::new(),
         };
         let is_read = move |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_read();
-        others.into_iter().filter(move |&other| other != unit && file.unit(other).accesses.iter().any(is_read))
+        candidates
+            .into_iter()
+            .filter(move |&candidate| candidate != unit && file.unit(candidate).accesses.iter().any(is_read))
     }
 
     /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise
     /// the other uses until the variable is certainly defined.
-    fn like_accesses(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
-        let later = self.accesses_from(unit, blamed).into_iter();
-        if blamed.kind.may_write() {
-            return later.filter(|access| access.kind.may_write()).collect();
+    fn like_accesses(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
+        let later_accesses = self.accesses_from(unit, faulty_access).into_iter();
+        if faulty_access.kind.may_write() {
+            return later_accesses.filter(|access| access.kind.may_write()).collect();
         }
-        let defines = |it: &DataAccess| overwrites(it) && it.guard == Condition::True && it.innermost.is_none();
-        later.take_while(|access| !defines(access)).filter(|access| access.kind.may_read()).collect()
+        let defines =
+            |access: &DataAccess| overwrites(access) && access.guard == Condition::True && access.innermost.is_none();
+        later_accesses.take_while(|access| !defines(access)).filter(|access| access.kind.may_read()).collect()
     }
 }
 

@@ -96,8 +96,8 @@ impl<'t> Mentions<'t> {
             {
                 continue;
             }
-            let (context, found, indices) = (MentionContext::Value, Vec::new(), Vec::new());
-            let mut collector = MentionCollector { tree, resolved, id, position, context, found, indices };
+            let (context, references, indices) = (MentionContext::Value, Vec::new(), Vec::new());
+            let mut collector = MentionCollector { tree, resolved, id, position, context, found: references, indices };
             walk_statement(&mut collector, kind);
             let is_index = |name: Identifier| collector.indices.contains(&name.name);
             for mention in collector.found.iter().filter(|mention| !mention.reference.as_name().is_some_and(is_index)) {
@@ -188,9 +188,9 @@ impl<'t> Visitor<'t> for MentionCollector<'t> {
         {
             return;
         }
-        for (part, (written, class)) in reference.parts.iter().zip(classes).enumerate() {
+        for (part, (reference_part, class)) in reference.parts.iter().zip(classes).enumerate() {
             let is_called = access == Access::Called && part + 1 == reference.parts.len();
-            for (list, items) in written.all_lists().map(|list| &list.items).enumerate() {
+            for (list, items) in reference_part.all_lists().map(|list| &list.items).enumerate() {
                 for (index, item) in items.iter().enumerate() {
                     let is_procedure = is_called || matches!(class, PartClass::Function | PartClass::Unknown);
                     self.context = if is_procedure && item.expression().and_then(as_reference).is_some() {

@@ -44,7 +44,9 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
     let ExpressionContext { tree, resolved, statement } = context;
     let symbol = resolved.symbol(resolved.symbol_at(statement, reference.parts[0].name.name)?);
     let mut elements = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)).then_some(1_i64)?;
-    let bound = |written: Option<&Expression>, declared| written.map_or(declared, |bound| context.constant(bound));
+    let bound = |explicit_bound: Option<&Expression>, declared| {
+        explicit_bound.map_or(declared, |bound| context.constant(bound))
+    };
     for (part, shape) in reference.parts.iter().zip(resolved.shapes(tree, statement, reference)) {
         if shape.is_none() && part.lists.iter().all(|list| list.is_range()) {
             continue;

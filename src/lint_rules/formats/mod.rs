@@ -73,7 +73,7 @@ impl Family for Formats {
         }));
         let constants = LazyCell::new(|| InitialValues::new(tree, names));
         let texts = RefCell::new(FxHashMap::default());
-        let named = |id, name| {
+        let constant_value = |id, name| {
             let is_constant = |&symbol: &SymbolId| matches!(names.symbol(symbol).kind, SymbolKind::Parameter(_));
             let symbol = names.symbol_at(id, name).filter(is_constant)?;
             texts.borrow_mut().entry(symbol).or_insert_with(|| declared_text(file, &constants, symbol)).clone()
@@ -88,7 +88,7 @@ impl Family for Formats {
                 let &(text, span) = labelled.get(&(tree.unit_of[id], label?))?;
                 (format!("({})", tree.names.text(text)), span)
             } else {
-                (constant_text(tree, format, &|name| named(id, name))?, format.span)
+                (constant_text(tree, format, &|name| constant_value(id, name))?, format.span)
             };
             let (format, context) =
                 (FormatSpecification::parse(&text)?, ExpressionContext { tree, resolved: names, statement: id });
@@ -97,7 +97,8 @@ impl Family for Formats {
             let strict = mismatch(true).err()?;
             let Mismatch { item, type_, letter } = mismatch(false).err().unwrap_or(strict);
             let quoted = expression_text(item, &tree.names, Style::Fortran);
-            let descriptor = letter.map_or("missing".to_owned(), |it| char::from(it).to_uppercase().to_string());
+            let descriptor =
+                letter.map_or("missing".to_owned(), |letter| char::from(letter).to_uppercase().to_string());
             let message =
                 format!("'{}' is {type_}, but its edit descriptor is {descriptor}", quoted.trim_matches('\''));
             let mut finding = Finding::new(&FORMAT_MISMATCH, location(tree.statements[id].span), message);
@@ -117,15 +118,17 @@ impl Family for Formats {
 /// Returns the format of a READ, WRITE or PRINT statement that has items.
 fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Option<&'t Expression> {
     let is_transfer = matches!(transfer.operation, IoOperation::Read | IoOperation::Write | IoOperation::Print);
-    let (_, format) = transfer.control.iter().enumerate().find(|(at, control)| {
-        control.keyword.map_or(*at == usize::from(transfer.bracketed), |it| file.tree().names.text(it.name) == "fmt")
+    let (_, format) = transfer.control.iter().enumerate().find(|(position, control)| {
+        control.keyword.map_or(*position == usize::from(transfer.bracketed), |keyword| {
+            file.tree().names.text(keyword.name) == "fmt"
+        })
     })?;
     format.value.as_ref().filter(|_| is_transfer && !transfer.items.is_empty())
 }
 
 /// Returns the value of a named character constant. Other files are known only in their primary configuration.
-fn declared_text(file: &FileContext<'_>, own: &InitialValues<'_>, symbol: SymbolId) -> Option<String> {
-    if let Some((_, value)) = own.of_variable(symbol) {
+fn declared_text(file: &FileContext<'_>, initial_values: &InitialValues<'_>, symbol: SymbolId) -> Option<String> {
+    if let Some((_, value)) = initial_values.of_variable(symbol) {
         return constant_text(file.tree(), value, &|_| None);
     }
     let origin = file.names().origin(file.tree(), symbol).filter(|_| file.view.configuration().is_primary())?;
@@ -134,12 +137,16 @@ fn declared_text(file: &FileContext<'_>, own: &InitialValues<'_>, symbol: Symbol
     constant_text(view.tree(), value, &|_| None)
 }
 
-/// Returns the value of a concatenation of character literals and of names whose values `named` knows.
-fn constant_text(tree: &Tree, expression: &Expression, named: &dyn Fn(Name) -> Option<String>) -> Option<String> {
+/// Returns the value of a concatenation of character literals and of names whose values `constant_value` knows.
+fn constant_text(
+    tree: &Tree,
+    expression: &Expression,
+    constant_value: &dyn Fn(Name) -> Option<String>,
+) -> Option<String> {
     if let ExpressionKind::Binary(operations) = &expression.kind {
-        return operations.operands().map(|operand| constant_text(tree, operand, named)).collect();
+        return operations.operands().map(|operand| constant_text(tree, operand, constant_value)).collect();
     }
-    let ExpressionKind::Literal(literal) = &expression.kind else { return named(as_name(expression)?) };
+    let ExpressionKind::Literal(literal) = &expression.kind else { return constant_value(as_name(expression)?) };
     camfort_syntax::string_contents(tree.names.text(literal.text))
 }
 
@@ -170,7 +177,7 @@ impl<'t> FormatControl<'t> {
     fn new(format: &FormatSpecification, context: ExpressionContext<'t>, is_strict: bool) -> Self {
         // Control never leaves an unlimited group.
         let unlimited = format.items.iter().position(|item| item.repeat.is_none());
-        let mut letters = expanded(&format.items[..unlimited.map_or(format.items.len(), |at| at + 1)]);
+        let mut letters = expanded(&format.items[..unlimited.map_or(format.items.len(), |index| index + 1)]);
         let mut reversion = expanded(&format.items[..unlimited.unwrap_or(format.reversion())]).len();
         if limits::exceeds!(letters.len(), MAX_DESCRIPTORS) {
             // G fits every type, so it stands for the rest of the format.
@@ -188,8 +195,9 @@ impl<'t> FormatControl<'t> {
             let (type_, size) =
                 (self.context.type_of(item).map(|type_| type_.category), items::size(self.context, item));
             // An item of unknown type may be a structure with any number of values.
-            let count =
-                type_.zip(size).and_then(|(it, size)| size.checked_mul(1 + i64::from(it == TypeCategory::Complex)));
+            let count = type_
+                .zip(size)
+                .and_then(|(item_type, size)| size.checked_mul(1 + i64::from(item_type == TypeCategory::Complex)));
             self.repeat(count, positions, &|control, from| control.value(item, type_, &from))
         })
     }
@@ -198,10 +206,10 @@ impl<'t> FormatControl<'t> {
     fn repeat(
         &mut self,
         count: Option<i64>,
-        mut all: Positions,
+        mut all_positions: Positions,
         step: &dyn Fn(&mut Self, Positions) -> Progress<'t>,
     ) -> Progress<'t> {
-        let mut latest = all.clone();
+        let mut latest = all_positions.clone();
         for round in 0..count.unwrap_or(i64::MAX) {
             self.comparisons += latest.len();
             if latest.is_empty() || limits::exceeds!(self.comparisons, MAX_COMPARISONS) {
@@ -209,10 +217,10 @@ impl<'t> FormatControl<'t> {
             }
             let must_succeed = count.is_some() || round == 0;
             latest = if must_succeed { step(self, latest)? } else { step(self, latest).unwrap_or_default() };
-            latest.retain(|&position| count.is_some() || all.insert(position));
+            latest.retain(|&position| count.is_some() || all_positions.insert(position));
         }
-        let reached = if count.is_some() { latest } else { all };
-        Ok(if self.comparisons > MAX_COMPARISONS { Positions::new() } else { reached })
+        let final_positions = if count.is_some() { latest } else { all_positions };
+        Ok(if self.comparisons > MAX_COMPARISONS { Positions::new() } else { final_positions })
     }
 
     /// Transfers one value of an item.
@@ -220,11 +228,12 @@ impl<'t> FormatControl<'t> {
         let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(TypeCategory::Integer);
         let accepts =
             |&letter: &u8| type_.is_none_or(|type_| can_edit(letter, type_)) || !self.is_strict && is_tolerated(letter);
-        let fitting = from.iter().filter(|&&at| self.letters.get(at).is_some_and(accepts));
-        let next: Positions =
-            fitting.map(|at| if at + 1 < self.letters.len() { at + 1 } else { self.reversion }).collect();
+        let accepting_positions = from.iter().filter(|&&position| self.letters.get(position).is_some_and(accepts));
+        let next: Positions = accepting_positions
+            .map(|position| if position + 1 < self.letters.len() { position + 1 } else { self.reversion })
+            .collect();
         match type_.zip(from.last()).filter(|_| next.is_empty()) {
-            Some((type_, &at)) => Err(Mismatch { item, type_, letter: self.letters.get(at).copied() }),
+            Some((type_, &position)) => Err(Mismatch { item, type_, letter: self.letters.get(position).copied() }),
             None => Ok(next),
         }
     }
@@ -245,13 +254,13 @@ fn can_edit(letter: u8, type_: TypeCategory) -> bool {
 /// occurs once, because reversion repeats it.
 fn expanded(items: &[FormatItem]) -> Vec<u8> {
     let letters = |item: &FormatItem| {
-        let once = match &item.edit {
+        let item_letters = match &item.edit {
             EditDescriptor::Data(edit) => vec![edit.letter],
             EditDescriptor::Group(items) => expanded(items),
             _ => Vec::new(),
         };
-        let count = once.len().saturating_mul(item.repeat.unwrap_or(1) as usize);
-        once.into_iter().cycle().take(count)
+        let count = item_letters.len().saturating_mul(item.repeat.unwrap_or(1) as usize);
+        item_letters.into_iter().cycle().take(count)
     };
     items.iter().flat_map(letters).take(MAX_DESCRIPTORS + 1).collect()
 }

@@ -31,15 +31,15 @@ type Derivations<'u, 't> = BTreeMap<FlowPosition, Derivation<'u, 't>>;
 /// Returns a finding for each derived index that is a subscript after its loop.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let (effects, derivations) = (&unit.flow.effects, derivations(unit));
-    let indices = FxHashSet::from_iter(derivations.values().map(|it| it.target.symbol));
+    let indices = FxHashSet::from_iter(derivations.values().map(|derivation| derivation.target.symbol));
     let mut groups: BTreeMap<FlowPosition, Vec<&Mention<'_>>> = BTreeMap::new();
-    for (index, used) in effects.uses.iter().enumerate() {
-        let symbol = effects.variables.symbol(used.variable);
+    for (index, usage) in effects.uses.iter().enumerate() {
+        let symbol = effects.variables.symbol(usage.variable);
         if indices.contains(&symbol)
             && let Some(origin) = stale_origin(unit, &derivations, index)
         {
-            let reads = unit.mentions.at(used.position).iter().filter(|it| it.symbol == symbol);
-            groups.entry(origin).or_default().extend(reads.filter(|it| subscript_offset(it) == Some(0)));
+            let reads = unit.mentions.at(usage.position).iter().filter(|mention| mention.symbol == symbol);
+            groups.entry(origin).or_default().extend(reads.filter(|mention| subscript_offset(mention) == Some(0)));
         }
     }
     groups.into_iter().filter_map(|(origin, reads)| report(unit, &derivations[&origin], &reads)).collect()
@@ -47,44 +47,53 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
 
 /// Returns the derivations before the first branch of each loop body. A later assignment may belong to a search.
 fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
-    let mut found = BTreeMap::new();
-    for source in unit.counted_loops().filter(|it| !unit.is_left_early(it.id)) {
+    let mut derivations = BTreeMap::new();
+    for source in unit.counted_loops().filter(|do_loop| !unit.is_left_early(do_loop.id)) {
         let (body, mut varying) = (unit.body(source.id), FxHashSet::from_iter([source.symbol]));
         for position in (body.start().index()..body.end().index()).map(FlowPosition::new) {
             let Some(value) = plain_value(unit, position) else { break };
             let [target, operands @ ..] = unit.mentions.at(position) else { break };
             let variable = unit.file.resolved.symbol(target.symbol);
             if variable.is_scalar_variable()
-                && variable.type_.is_some_and(|it| it.is_integer())
+                && variable.type_.is_some_and(|type_| type_.is_integer())
                 && unit.is_private(target.symbol)
-                && operands.iter().all(|it| it.symbol != target.symbol)
-                && let Some(operand) = operands.iter().find(|it| varying.contains(&it.symbol))
+                && operands.iter().all(|mention| mention.symbol != target.symbol)
+                && let Some(operand) = operands.iter().find(|mention| varying.contains(&mention.symbol))
             {
                 let is_from_table =
-                    matches!(operand.context, MentionContext::Subscript(it) if span_of(it.array) == value.span);
+                    matches!(operand.context, MentionContext::Subscript(site) if span_of(site.array) == value.span);
                 varying.insert(target.symbol);
-                found.insert(position, Derivation { target, source, is_from_table });
+                derivations.insert(position, Derivation { target, source, is_from_table });
             }
         }
     }
-    found
+    derivations
 }
 
 /// Returns the last derivation that reaches a use, if its loop has ended and its value is probably not meant.
 fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, index: usize) -> Option<FlowPosition> {
     let (flow, position) = (unit.flow, unit.flow.effects.uses[index].position);
     let reaching = flow.reaching_at_most(index, MAX_DEFINITIONS)?;
-    let origins = reaching.iter().map(|it| flow.effects.definitions[it.definition].position);
+    let origins =
+        reaching.iter().map(|reaching_definition| flow.effects.definitions[reaching_definition.definition].position);
     let last = origins.clone().filter(|&origin| origin < position).max()?;
     let Derivation { target, source, is_from_table } = derivations.get(&last)?;
-    let is_finished = |at| derivations.get(&at).is_some_and(|it| !unit.body(it.source.id).contains(&position));
+    let is_finished = |origin| {
+        derivations.get(&origin).is_some_and(|derivation| !unit.body(derivation.source.id).contains(&position))
+    };
     let name = unit.file.resolved.symbol(target.symbol).name;
     let is_in_new_loop = unit.is_active_counter(position, source.variable.name);
     // An earlier definition may be a default for an empty loop, which shows that the last value is wanted.
     let is_stale = (*is_from_table || is_in_new_loop)
-        && origins.clone().all(|at| is_finished(at) || unit.loop_at(at).is_some() || is_in_new_loop && at < last)
+        && origins
+            .clone()
+            .all(|origin| is_finished(origin) || unit.loop_at(origin).is_some() || is_in_new_loop && origin < last)
         && !unit.is_active_counter(position, name)
-        && unit.mentions.at(position).iter().all(|it| it.symbol != target.symbol || it.access != Access::Input)
+        && unit
+            .mentions
+            .at(position)
+            .iter()
+            .all(|mention| mention.symbol != target.symbol || mention.access != Access::Input)
         && !unit.file.hidden.may_hide(name, flow.statements[last], flow.statements[position]);
     is_stale.then_some(last)
 }
@@ -101,10 +110,10 @@ fn report(unit: &LoopUnit<'_, '_>, origin: &Derivation<'_, '_>, reads: &[&Mentio
     let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
     let name = file.quote(statement, span);
     let message = format!("Index '{name}' is used after the loop that computes it has ended");
-    let slip = SlipSite { statement, span, label: "still has the value of the last iteration" };
+    let site = SlipSite { statement, span, label: "still has the value of the last iteration" };
     let is_continuation = reads.iter().all(|read| continues_loop(unit, origin.source, read));
-    let doubt = only_printed(unit, reads).or(is_continuation.then_some(LoopReason::ContinuesLoop));
-    let mut finding = file.finding(&STALE_LOOP_VARIABLE, doubt, slip, message);
+    let reason = only_printed(unit, reads).or(is_continuation.then_some(LoopReason::ContinuesLoop));
+    let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
     finding.concerns(&name);
     file.add_evidence(&mut finding, unit.statement(origin.target.position).span, "computed here in each iteration");
     cite_others(unit, &mut finding, reads);

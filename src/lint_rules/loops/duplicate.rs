@@ -39,8 +39,8 @@ pub(super) struct Duplicate<'t> {
 
 impl Duplicate<'_> {
     /// Records a doubt that the surrounding code raises, unless the operation itself has already raised one.
-    fn add_doubt(&mut self, doubt: LoopReason) {
-        self.doubt.get_or_insert(doubt);
+    fn add_doubt(&mut self, reason: LoopReason) {
+        self.doubt.get_or_insert(reason);
     }
 }
 
@@ -59,12 +59,13 @@ enum DuplicateKind {
 /// Returns the L005 findings on the duplicates of a whole file.
 pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) -> Vec<Finding> {
     for kind in [DuplicateKind::Sum, DuplicateKind::Quotient, DuplicateKind::Extremum] {
-        let alike: Vec<_> = duplicates.iter_mut().filter(|one| one.kind == kind).collect();
-        if alike.len() >= MIN_CONVENTION {
-            let unit = |one: &Duplicate<'_>| file.tree.unit_of[one.statement];
-            let is_widespread = alike.iter().any(|one| unit(one) != unit(alike[0]));
-            let excused = alike.into_iter().filter(|one| is_widespread || one.may_be_special);
-            excused.for_each(|one| one.add_doubt(LoopReason::FileConvention));
+        let similar_duplicates: Vec<_> = duplicates.iter_mut().filter(|duplicate| duplicate.kind == kind).collect();
+        if similar_duplicates.len() >= MIN_CONVENTION {
+            let unit = |duplicate: &Duplicate<'_>| file.tree.unit_of[duplicate.statement];
+            let is_widespread =
+                similar_duplicates.iter().any(|duplicate| unit(duplicate) != unit(similar_duplicates[0]));
+            let excused = similar_duplicates.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special);
+            excused.for_each(|duplicate| duplicate.add_doubt(LoopReason::FileConvention));
         }
     }
     duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
@@ -82,8 +83,10 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
         duplicates.extend(search.in_branches());
     }
     // The diagonal of a symmetric tensor and a one-sided boundary formula double a term in several adjacent statements.
-    let mut sums: Vec<&mut Duplicate<'_>> =
-        duplicates.iter_mut().filter(|one| one.kind == DuplicateKind::Sum && one.may_be_special).collect();
+    let mut sums: Vec<&mut Duplicate<'_>> = duplicates
+        .iter_mut()
+        .filter(|duplicate| duplicate.kind == DuplicateKind::Sum && duplicate.may_be_special)
+        .collect();
     for index in 1..sums.len() {
         if sums[index].statement <= sums[index - 1].statement + PATTERN_DISTANCE {
             sums[index].add_doubt(LoopReason::NearbySums);
@@ -91,12 +94,13 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
         }
     }
     // A general formula that is written out for a special case, such as equal spacing, has many trivial operations.
-    for of_statement in duplicates.chunk_by_mut(|one, next| one.statement == next.statement) {
-        let is_trivial =
-            |one: &&mut Duplicate<'_>| matches!(one.kind, DuplicateKind::Difference | DuplicateKind::Quotient);
-        let trivial: Vec<_> = of_statement.iter_mut().filter(is_trivial).collect();
+    for statement_duplicates in duplicates.chunk_by_mut(|previous, next| previous.statement == next.statement) {
+        let is_trivial = |duplicate: &&mut Duplicate<'_>| {
+            matches!(duplicate.kind, DuplicateKind::Difference | DuplicateKind::Quotient)
+        };
+        let trivial: Vec<_> = statement_duplicates.iter_mut().filter(is_trivial).collect();
         if trivial.len() > 2 {
-            trivial.into_iter().for_each(|one| one.add_doubt(LoopReason::ManyTrivialOperations));
+            trivial.into_iter().for_each(|duplicate| duplicate.add_doubt(LoopReason::ManyTrivialOperations));
         }
     }
     duplicates
@@ -113,8 +117,8 @@ fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
         DuplicateKind::Extremum => format!("'{operand}' is passed twice to MIN or MAX"),
         DuplicateKind::Branch => format!("'{operand}' is tested by an earlier branch, so this branch never runs"),
     };
-    let slip = SlipSite { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
-    let mut finding = file.finding(&DUPLICATE_OPERAND, duplicate.doubt.clone(), slip, message);
+    let site = SlipSite { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
+    let mut finding = file.finding(&DUPLICATE_OPERAND, duplicate.doubt.clone(), site, message);
     finding.concerns(&operand);
     file.add_evidence(&mut finding, duplicate.first.span, "first used here");
     finding
@@ -129,13 +133,13 @@ struct DuplicateSearch<'f, 't> {
 }
 
 impl<'t> DuplicateSearch<'_, 't> {
-    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, doubt: Option<LoopReason>) -> Duplicate<'t> {
+    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, reason: Option<LoopReason>) -> Duplicate<'t> {
         let is_counter = |index: &Option<Shifted>| {
             index.and_then(|index| index.name).is_some_and(|name| self.unit.is_active_counter(self.position, name))
         };
         let is_interior = self.is_element(pair[1]) && subscripts_of(pair[1]).iter().all(is_counter);
         let may_be_special = !is_interior || self.has_off_diagonal();
-        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt, may_be_special }
+        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt: reason, may_be_special }
     }
 
     /// Tests whether a nearby statement has a sum of two arrays at one point, such as `(dudy(i) + dvdx(i))`.
@@ -150,9 +154,11 @@ impl<'t> DuplicateSearch<'_, 't> {
 
     /// Tests whether an expression in this statement or a nearby one satisfies `is_wanted`.
     fn has_nearby(&self, is_wanted: &dyn Fn(&Expression) -> bool) -> bool {
-        let (tree, own, mut is_found) = (self.file.tree, self.statement.index(), false);
-        let nearby = tree.statements.iter().take(own + PATTERN_DISTANCE).skip(own.saturating_sub(PATTERN_DISTANCE));
-        nearby.for_each(|it| walk_expressions(&tree.names, &it.kind, &mut |inner| is_found |= is_wanted(inner)));
+        let (tree, index, mut is_found) = (self.file.tree, self.statement.index(), false);
+        let nearby = tree.statements.iter().take(index + PATTERN_DISTANCE).skip(index.saturating_sub(PATTERN_DISTANCE));
+        nearby.for_each(|statement| {
+            walk_expressions(&tree.names, &statement.kind, &mut |inner| is_found |= is_wanted(inner))
+        });
         is_found
     }
 
@@ -169,15 +175,15 @@ impl<'t> DuplicateSearch<'_, 't> {
             BinaryOperator::And | BinaryOperator::Or => self.in_logical(operations),
             BinaryOperator::Divide if is_pair => {
                 let pair = pair()?;
-                let doubt = if self.file.resolved.rank(self.file.tree, self.statement, second).is_some_and(|it| it > 0)
-                {
-                    Some(LoopReason::ArrayOfOnes)
-                } else if self.is_constant_on_purpose(expression, second) {
-                    Some(LoopReason::DeliberateConstant)
-                } else {
-                    self.is_common_divisor(second).then_some(LoopReason::CommonDivisor)
-                };
-                Some(self.duplicate(pair, DuplicateKind::Quotient, doubt))
+                let reason =
+                    if self.file.resolved.rank(self.file.tree, self.statement, second).is_some_and(|rank| rank > 0) {
+                        Some(LoopReason::ArrayOfOnes)
+                    } else if self.is_constant_on_purpose(expression, second) {
+                        Some(LoopReason::DeliberateConstant)
+                    } else {
+                        self.is_common_divisor(second).then_some(LoopReason::CommonDivisor)
+                    };
+                Some(self.duplicate(pair, DuplicateKind::Quotient, reason))
             }
             BinaryOperator::Less | BinaryOperator::Greater if is_pair => {
                 Some(self.duplicate(pair()?, DuplicateKind::Comparison, None))
@@ -221,8 +227,8 @@ impl<'t> DuplicateSearch<'_, 't> {
                 context.intrinsic(reference).is_none_or(|(function, _)| function.class != IntrinsicClass::Impure);
         });
         let text = |operand: &Expression| file.tree.source.texts.bytes(unparenthesised(operand).span);
-        let is_alike = !context.is_from_macro() || text(first).eq_ignore_ascii_case(text(second));
-        has_variable && is_pure && first.span.end <= second.span.start && is_alike
+        let has_same_text = !context.is_from_macro() || text(first).eq_ignore_ascii_case(text(second));
+        has_variable && is_pure && first.span.end <= second.span.start && has_same_text
     }
 
     fn is_element(&self, expression: &Expression) -> bool {
@@ -243,8 +249,8 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// Finds repeated operands in a logical operation.
     fn in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
         let [(before, first), (after, second)] = self.repeated(operations.operands())?;
-        let doubt = (after > before + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
-        Some(self.duplicate([first, second], DuplicateKind::Logical, doubt))
+        let reason = (after > before + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
+        Some(self.duplicate([first, second], DuplicateKind::Logical, reason))
     }
 
     fn in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
@@ -255,12 +261,12 @@ impl<'t> DuplicateSearch<'_, 't> {
             if terms.len() == 2 && (self.is_test_for_nan(sum, second) || self.is_centre_of_table(second)) {
                 return None;
             }
-            let doubt = if terms.len() > 2 {
+            let reason = if terms.len() > 2 {
                 Some(LoopReason::LongSum)
             } else {
                 self.is_constant_on_purpose(sum, second).then_some(LoopReason::DeliberateConstant)
             };
-            return Some(self.duplicate(pair, DuplicateKind::Difference, doubt));
+            return Some(self.duplicate(pair, DuplicateKind::Difference, reason));
         }
         if is_square(second) {
             return Some(self.duplicate(pair, DuplicateKind::Sum, (terms.len() > 3).then_some(LoopReason::LongSum)));
@@ -281,7 +287,9 @@ impl<'t> DuplicateSearch<'_, 't> {
     fn is_centre_of_table(&self, centre: &Expression) -> bool {
         let subtracts_centre = |index: Option<usize>| {
             let statement = index.and_then(|index| self.file.tree.statements.raw.get(index));
-            let Some(StatementKind::Assignment { value, .. }) = statement.map(|one| &one.kind) else { return false };
+            let Some(StatementKind::Assignment { value, .. }) = statement.map(|statement| &statement.kind) else {
+                return false;
+            };
             matches!(terms(value)[..], [(first, _), (second, term)] if first != second && form(term) == form(centre))
         };
         let is_row = |offset| subtracts_centre(self.statement.index().checked_add_signed(offset));
@@ -293,8 +301,8 @@ impl<'t> DuplicateSearch<'_, 't> {
     fn is_common_divisor(&self, divisor: &Expression) -> bool {
         self.has_nearby(&|expression| {
             let ExpressionKind::Binary(quotient) = &expression.kind else { return false };
-            let [(BinaryOperator::Divide, other)] = &quotient.rest[..] else { return false };
-            form(other) == form(divisor) && form(&quotient.first) != form(divisor)
+            let [(BinaryOperator::Divide, other_divisor)] = &quotient.rest[..] else { return false };
+            form(other_divisor) == form(divisor) && form(&quotient.first) != form(divisor)
         })
     }
 
@@ -392,14 +400,14 @@ impl<'t> DuplicateSearch<'_, 't> {
             let statements = tree.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
             statements.map(|statement| statement_text(&statement.kind, &tree.names, Style::Fortran))
         };
-        let doubt = if body(earlier).eq(body(index)) {
+        let reason = if body(earlier).eq(body(index)) {
             Some(LoopReason::RedundantBranch)
         } else {
             self.file.leaves_conditional(first.span, second.span).then_some(LoopReason::SeparateConditionals)
         };
         Some(Duplicate {
             statement: construct.headers[index],
-            ..self.duplicate([first, second], DuplicateKind::Branch, doubt)
+            ..self.duplicate([first, second], DuplicateKind::Branch, reason)
         })
     }
 }
@@ -433,8 +441,8 @@ fn is_diagonal(element: &Expression) -> bool {
 fn is_broken_stencil(terms: &[(bool, &Expression)]) -> bool {
     let distinct: FxHashSet<_> = terms.iter().map(|&(_, term)| form(term)).collect();
     let points: Vec<_> = terms.iter().map(|&(_, term)| subscripts_of(term)).collect();
-    let varies = |dimension: &usize| points.iter().any(|point| point.get(*dimension) != points[0].get(*dimension));
+    let is_varying = |dimension: &usize| points.iter().any(|point| point.get(*dimension) != points[0].get(*dimension));
     terms.iter().all(|&(_, term)| array_name(term) == array_name(terms[0].1))
         && distinct.len() + 1 == terms.len()
-        && (0..points[0].len()).filter(varies).count() > 1
+        && (0..points[0].len()).filter(is_varying).count() > 1
 }

@@ -95,17 +95,17 @@ impl<'t> LoopFile<'t> {
         Location::from_span(&self.tree.source.texts, span)
     }
 
-    /// Returns a finding on a statement, with a label on the suspect token. Each of the `doubts` lowers the finding.
+    /// Returns a finding on a statement, with a label on the suspect token. Each of the `reasons` lowers the finding.
     pub(super) fn finding(
         &self,
         rule: &'static Rule,
-        doubts: impl IntoIterator<Item = LoopReason>,
-        slip: SlipSite<'_>,
+        reasons: impl IntoIterator<Item = LoopReason>,
+        site: SlipSite<'_>,
         message: String,
     ) -> Finding {
-        let mut finding = Finding::new(rule, self.location(self.tree.statements[slip.statement].span), message);
-        doubts.into_iter().for_each(|doubt| finding.lower(doubt));
-        finding.blame(self.location(slip.span), slip.label);
+        let mut finding = Finding::new(rule, self.location(self.tree.statements[site.statement].span), message);
+        reasons.into_iter().for_each(|reason| finding.lower(reason));
+        finding.blame(self.location(site.span), site.label);
         finding
     }
 
@@ -130,11 +130,11 @@ pub(super) struct SlipSite<'l> {
 }
 
 fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<Option<WrittenRange>>> {
-    let mut all: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>> = FxHashMap::default();
+    let mut bounds_by_array: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>> = FxHashMap::default();
     let mut record = |array: ArrayKey, bounds: Vec<Option<WrittenRange>>| {
         if bounds.iter().any(Option::is_some) {
-            let known = all.entry(array).or_insert_with(|| bounds.clone());
-            known.iter_mut().zip(bounds).filter(|(old, new)| **old != *new).for_each(|(old, _)| *old = None);
+            let common_bounds = bounds_by_array.entry(array).or_insert_with(|| bounds.clone());
+            common_bounds.iter_mut().zip(bounds).filter(|(old, new)| **old != *new).for_each(|(old, _)| *old = None);
         }
     };
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -161,7 +161,7 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
             }
         }
     }
-    all
+    bounds_by_array
 }
 
 fn declared_range(dimension: &DimensionSpec) -> Option<WrittenRange> {

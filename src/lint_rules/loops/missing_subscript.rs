@@ -97,24 +97,28 @@ impl<'u, 't> LoopStore<'u, 't> {
     fn in_target(&self) -> impl Iterator<Item = &Mention<'t>> {
         let span = span_of(self.target);
         let mentions = self.unit.mentions.at(self.position).iter();
-        mentions.filter(move |one| one.access != Access::Assigned && span.encloses(span_of(one.reference)))
+        mentions.filter(move |mention| mention.access != Access::Assigned && span.encloses(span_of(mention.reference)))
     }
 
     /// Returns the references on the right side of the assignment.
     fn in_value(&self) -> impl Iterator<Item = &Mention<'t>> {
-        self.unit.mentions.at(self.position).iter().filter(|one| self.value.span.encloses(span_of(one.reference)))
+        self.unit
+            .mentions
+            .at(self.position)
+            .iter()
+            .filter(|mention| self.value.span.encloses(span_of(mention.reference)))
     }
 
     /// Tests whether a reference has the same values in every iteration of a loop. The variable of an inner loop counts
     /// as invariant if the bounds of that loop are invariant.
-    fn is_invariant(&self, mention: &Mention<'_>, counted: &CountedLoop<'_>) -> bool {
+    fn is_invariant(&self, mention: &Mention<'_>, do_loop: &CountedLoop<'_>) -> bool {
         let unit = self.unit;
-        let is_fixed = |one: &Mention<'_>| !unit.flow.changes_in(counted.id, one.symbol);
-        let mut inner = unit.loops_around(self.position).take_while(|inner| inner.id != counted.id);
+        let is_fixed = |operand: &Mention<'_>| !unit.flow.changes_in(do_loop.id, operand.symbol);
+        let mut inner = unit.loops_around(self.position).take_while(|inner| inner.id != do_loop.id);
         match inner.find(|inner| inner.symbol == mention.symbol) {
             Some(inner) => {
                 let header = unit.mentions.at(unit.flow.loops.loops[inner.id].first);
-                header.iter().all(|one| one.access == Access::DoVariable || is_fixed(one))
+                header.iter().all(|operand| operand.access == Access::DoVariable || is_fixed(operand))
             }
             None => is_fixed(mention),
         }
@@ -123,54 +127,58 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the enclosing loops that run to completion and assign the same elements in every iteration, inner loops
     /// first.
     fn overwriting_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
-        self.unit.loops_around(self.position).filter(|counted| {
-            let last = self.unit.flow.loops.loops[counted.id].last;
-            let names = [counted.variable.name, self.target.parts[self.part].name.name];
-            self.in_target().all(|mention| self.is_invariant(mention, counted))
-                && !self.unit.is_left_early(counted.id)
-                && Shifted::new(counted.start) != Shifted::new(counted.limit)
-                && !names.iter().any(|&name| self.unit.file.hidden.may_hide(name, counted.header, last))
+        self.unit.loops_around(self.position).filter(|do_loop| {
+            let last = self.unit.flow.loops.loops[do_loop.id].last;
+            let names = [do_loop.variable.name, self.target.parts[self.part].name.name];
+            self.in_target().all(|mention| self.is_invariant(mention, do_loop))
+                && !self.unit.is_left_early(do_loop.id)
+                && Shifted::new(do_loop.start) != Shifted::new(do_loop.limit)
+                && !names.iter().any(|&name| self.unit.file.hidden.may_hide(name, do_loop.header, last))
         })
     }
 
     /// Returns the other references to the target array in a loop; `None` if there are too many.
-    fn other_references(&self, counted: &CountedLoop<'_>) -> Option<Vec<&Mention<'t>>> {
-        let all = self.unit.mentions.within(&self.array, self.unit.body(counted.id));
-        let others: Vec<_> = all.filter(|one| !std::ptr::eq(one.reference, self.target)).take(MAX_REFERENCES).collect();
-        (!limits::reached!(MAX_REFERENCES, others.len() == MAX_REFERENCES)).then_some(others)
+    fn other_references(&self, do_loop: &CountedLoop<'_>) -> Option<Vec<&Mention<'t>>> {
+        let mentions = self.unit.mentions.within(&self.array, self.unit.body(do_loop.id));
+        let other_mentions: Vec<_> =
+            mentions.filter(|mention| !std::ptr::eq(mention.reference, self.target)).take(MAX_REFERENCES).collect();
+        (!limits::reached!(MAX_REFERENCES, other_mentions.len() == MAX_REFERENCES)).then_some(other_mentions)
     }
 
     /// Tests whether a procedure that a loop calls may read the target.
-    fn may_be_read_by_callee(&self, counted: &CountedLoop<'_>) -> bool {
-        let (unit, body) = (self.unit, self.unit.body(counted.id));
+    fn may_be_read_by_callee(&self, do_loop: &CountedLoop<'_>) -> bool {
+        let (unit, body) = (self.unit, self.unit.body(do_loop.id));
         let is_visible = !unit.is_private(self.array.symbol) || unit.has_internal;
         unit.mentions.has_parent_within(&self.array, body.clone()) || unit.has_calls(body) && is_visible
     }
 
     /// Returns the positions of the statements inside a loop whose conditions guard the assignment.
-    fn guards(&self, counted: &CountedLoop<'_>) -> Vec<FlowPosition> {
+    fn guards(&self, do_loop: &CountedLoop<'_>) -> Vec<FlowPosition> {
         let tree = self.unit.file.tree;
-        let around = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
-        let inside =
-            around.map(|id| &tree.constructs[id]).take_while(|one| one.headers.first() != Some(&counted.header));
-        let branches = inside.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
+        let enclosing_constructs = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
+        let inner_constructs = enclosing_constructs
+            .map(|id| &tree.constructs[id])
+            .take_while(|construct| construct.headers.first() != Some(&do_loop.header));
+        let branches =
+            inner_constructs.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
         let headers = branches.filter_map(|construct| self.unit.flow.position(*construct.headers.first()?));
         headers.chain(tree.statements[self.id].kind.action().map(|_| self.position)).collect()
     }
 
     /// Tests whether a reference to the target array has the variable of a loop as its subscript in a dimension.
-    fn is_at_counter(&self, mention: &Mention<'_>, counted: &CountedLoop<'_>, dimension: usize) -> bool {
+    fn is_at_counter(&self, mention: &Mention<'_>, do_loop: &CountedLoop<'_>, dimension: usize) -> bool {
         let list = mention.reference.parts[self.part].lists.first();
         let subscript = list.and_then(|list| list.items.get(dimension)?.expression());
-        subscript.is_some_and(|subscript| Shifted::new(subscript).name == Some(counted.variable.name))
+        subscript.is_some_and(|subscript| Shifted::new(subscript).name == Some(do_loop.variable.name))
     }
 
-    fn is_subscript_in_value(&self, counted: &CountedLoop<'_>) -> bool {
-        self.in_value().any(|one| one.symbol == counted.symbol && matches!(one.context, MentionContext::Subscript(_)))
+    fn is_subscript_in_value(&self, do_loop: &CountedLoop<'_>) -> bool {
+        self.in_value()
+            .any(|mention| mention.symbol == do_loop.symbol && matches!(mention.context, MentionContext::Subscript(_)))
     }
 
-    fn varies(&self, counted: &CountedLoop<'_>) -> bool {
-        !self.in_value().all(|mention| self.is_invariant(mention, counted))
+    fn varies(&self, do_loop: &CountedLoop<'_>) -> bool {
+        !self.in_value().all(|mention| self.is_invariant(mention, do_loop))
     }
 
     /// Tests whether the right side of the assignment is known to be a scalar.
@@ -205,53 +213,54 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// that lower the L003 finding.
     fn whole_array_doubts(
         &self,
-        counted: &CountedLoop<'_>,
+        do_loop: &CountedLoop<'_>,
         dimension: usize,
         has_same_rank: bool,
     ) -> Option<Vec<LoopReason>> {
-        let others = self.other_references(counted)?;
-        let is_element = |one: &&Mention<'_>| self.is_at_counter(one, counted, dimension);
-        let is_same_slip =
-            |one: &&Mention<'_>| one.access == Access::Assigned && one.reference.parts[self.part].lists.is_empty();
-        let guards = self.guards(counted);
-        // A test of the loop variable itself, as in `if (i == 1)`, selects one iteration.
-        let selects = |one: &Mention<'_>| {
-            let is_in_condition =
-                one.position != self.position || span_of(one.reference).end <= span_of(self.target).start;
-            one.symbol == counted.symbol && is_in_condition && matches!(one.context, MentionContext::Value)
+        let other_mentions = self.other_references(do_loop)?;
+        let is_element = |mention: &&Mention<'_>| self.is_at_counter(mention, do_loop, dimension);
+        let is_same_slip = |mention: &&Mention<'_>| {
+            mention.access == Access::Assigned && mention.reference.parts[self.part].lists.is_empty()
         };
-        if !others.iter().all(|one| is_element(one) || is_same_slip(one))
-            || others.is_empty() && !has_same_rank && self.may_be_read_by_callee(counted)
+        let guards = self.guards(do_loop);
+        // A test of the loop variable itself, as in `if (i == 1)`, selects one iteration.
+        let selects = |mention: &Mention<'_>| {
+            let is_in_condition =
+                mention.position != self.position || span_of(mention.reference).end <= span_of(self.target).start;
+            mention.symbol == do_loop.symbol && is_in_condition && matches!(mention.context, MentionContext::Value)
+        };
+        if !other_mentions.iter().all(|mention| is_element(mention) || is_same_slip(mention))
+            || other_mentions.is_empty() && !has_same_rank && self.may_be_read_by_callee(do_loop)
             || guards.iter().flat_map(|&guard| self.unit.mentions.at(guard)).any(selects)
         {
             return None;
         }
-        if self.varies(counted) || others.iter().any(|one| guards.contains(&one.position)) {
-            return Some(Vec::from_iter(self.records_best(counted).then_some(LoopReason::SearchResult)));
+        if self.varies(do_loop) || other_mentions.iter().any(|mention| guards.contains(&mention.position)) {
+            return Some(Vec::from_iter(self.records_best(do_loop).then_some(LoopReason::SearchResult)));
         }
         // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
-        let is_only_written = others.iter().all(|one| one.access == Access::Assigned);
-        (guards.is_empty() && is_only_written && others.iter().any(is_element))
+        let is_only_written = other_mentions.iter().all(|mention| mention.access == Access::Assigned);
+        (guards.is_empty() && is_only_written && other_mentions.iter().any(is_element))
             .then(|| vec![LoopReason::InvariantValue])
     }
 
     /// Tests whether the assignment is in an IF construct that keeps a running best, as in `if (d < best) then;
     /// best = d`. The condition reads a value that passes between the iterations, and that only this construct assigns.
-    fn records_best(&self, counted: &CountedLoop<'_>) -> bool {
+    fn records_best(&self, do_loop: &CountedLoop<'_>) -> bool {
         let (unit, tree) = (self.unit, self.unit.file.tree);
-        let Some(&guard) = self.guards(counted).first().filter(|&&guard| guard != self.position) else { return false };
+        let Some(&guard) = self.guards(do_loop).first().filter(|&&guard| guard != self.position) else { return false };
         let is_in_branch = |position| tree.construct_of[unit.flow.statements[position]] == tree.construct_of[self.id];
         let is_update = |store: &Mention<'_>| {
-            let is_subscript = |one: &&Mention<'_>| {
-                one.access != Access::Assigned && span_of(store.reference).encloses(span_of(one.reference))
+            let is_subscript = |mention: &&Mention<'_>| {
+                mention.access != Access::Assigned && span_of(store.reference).encloses(span_of(mention.reference))
             };
             let mut subscripts = unit.mentions.at(store.position).iter().filter(is_subscript);
-            is_in_branch(store.position) && subscripts.all(|one| self.is_invariant(one, counted))
+            is_in_branch(store.position) && subscripts.all(|subscript| self.is_invariant(subscript, do_loop))
         };
-        unit.mentions.at(guard).iter().filter(|tested| tested.symbol != self.array.symbol).any(|tested| {
-            let key = ArrayKey::new(tested.symbol, &tested.reference.parts);
-            let in_loop = unit.mentions.within(&key, unit.body(counted.id));
-            let mut stores = in_loop.filter(|one| one.access == Access::Assigned).peekable();
+        unit.mentions.at(guard).iter().filter(|operand| operand.symbol != self.array.symbol).any(|operand| {
+            let key = ArrayKey::new(operand.symbol, &operand.reference.parts);
+            let in_loop = unit.mentions.within(&key, unit.body(do_loop.id));
+            let mut stores = in_loop.filter(|mention| mention.access == Access::Assigned).peekable();
             stores.peek().is_some() && stores.all(is_update)
         })
     }
@@ -261,32 +270,32 @@ impl<'u, 't> LoopStore<'u, 't> {
     fn whole_array(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
         let is_open = |&index: &usize| {
-            self.subscripts.get(index).is_none_or(|one| matches!(one.value, ArgumentValue::Section(_)))
+            self.subscripts.get(index).is_none_or(|subscript| matches!(subscript.value, ArgumentValue::Section(_)))
         };
         let open: Vec<usize> = (0..self.rank).filter(is_open).collect();
         if open.is_empty() || !self.has_scalar_value() {
             return None;
         }
         let loops: Vec<&CountedLoop<'_>> = self.overwriting_loops().collect();
-        let over =
-            |dimension: usize| loops.iter().copied().find(|counted| unit.runs_over(counted, &self.array, dimension));
+        let loop_over =
+            |dimension: usize| loops.iter().copied().find(|do_loop| unit.runs_over(do_loop, &self.array, dimension));
         // An element such as `f(i,j)` that fills an array of the same rank is evidence even without known bounds.
-        let indexing = loops.iter().filter(|counted| self.is_subscript_in_value(counted)).count();
+        let indexing = loops.iter().filter(|do_loop| self.is_subscript_in_value(do_loop)).count();
         let has_same_rank = open.len() > 1 && indexing == open.len();
         let matched = open
             .iter()
-            .filter_map(|&dimension| Some((dimension, over(dimension)?)))
-            .max_by_key(|(_, counted)| counted.id);
-        let (dimension, counted) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
-        let doubts = self.whole_array_doubts(counted, dimension, has_same_rank)?;
+            .filter_map(|&dimension| Some((dimension, loop_over(dimension)?)))
+            .max_by_key(|(_, do_loop)| do_loop.id);
+        let (dimension, do_loop) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
+        let reasons = self.whole_array_doubts(do_loop, dimension, has_same_rank)?;
         let span = span_of(self.target);
-        let (target, counter) = (file.quote(self.id, span), file.quote(counted.header, counted.variable.span));
+        let (target, counter) = (file.quote(self.id, span), file.quote(do_loop.header, do_loop.variable.span));
         let message = format!("All of '{target}' is assigned in every iteration of the loop over '{counter}'");
-        let slip = SlipSite { statement: self.id, span, label: "overwrites the elements of the other iterations" };
-        let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, doubts, slip, message);
+        let site = SlipSite { statement: self.id, span, label: "overwrites the elements of the other iterations" };
+        let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, reasons, site, message);
         finding.concerns(&target);
         finding.concerns(&counter);
-        file.add_evidence(&mut finding, file.tree.statements[counted.header].span, "this loop runs over the array");
+        file.add_evidence(&mut finding, file.tree.statements[do_loop.header].span, "this loop runs over the array");
         if let Some(element) = self.element(&loops) {
             file.suggest(&mut finding, self.id, span, element);
         }
@@ -299,13 +308,16 @@ impl<'u, 't> LoopStore<'u, 't> {
         let file = self.unit.file;
         let mut subscripts: Vec<String> = Vec::new();
         for dimension in 0..self.rank {
-            let mut fitting = loops.iter().filter(|counted| self.unit.runs_over(counted, &self.array, dimension));
-            let text =
-                match (self.subscripts.get(dimension).and_then(Argument::expression), fitting.next(), fitting.next()) {
-                    (Some(subscript), ..) => file.text(self.id, subscript.span),
-                    (None, Some(counted), None) => file.text(counted.header, counted.variable.span),
-                    (None, ..) => return None,
-                };
+            let mut candidates = loops.iter().filter(|do_loop| self.unit.runs_over(do_loop, &self.array, dimension));
+            let text = match (
+                self.subscripts.get(dimension).and_then(Argument::expression),
+                candidates.next(),
+                candidates.next(),
+            ) {
+                (Some(subscript), ..) => file.text(self.id, subscript.span),
+                (None, Some(do_loop), None) => file.text(do_loop.header, do_loop.variable.span),
+                (None, ..) => return None,
+            };
             if subscripts.contains(&text) {
                 return None;
             }
@@ -319,24 +331,24 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns an L002 finding if every iteration of a loop assigns the same element.
     fn repeated_element(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
-        let (counted, subscript, doubts) = self.overwriting_loops().find_map(|counted| {
-            let (dimension, subscript) = self.displaced_dimension(counted)?;
-            Some((counted, subscript, self.repetition_doubts(counted, dimension)?))
+        let (do_loop, subscript, reasons) = self.overwriting_loops().find_map(|do_loop| {
+            let (dimension, subscript) = self.displaced_dimension(do_loop)?;
+            Some((do_loop, subscript, self.repetition_doubts(do_loop, dimension)?))
         })?;
-        let counter = file.text(counted.header, counted.variable.span);
+        let counter = file.text(do_loop.header, do_loop.variable.span);
         let target = file.quote(self.id, span_of(self.target));
         let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
-        let slip =
+        let site =
             SlipSite { statement: self.id, span: subscript.span, label: &format!("does not depend on '{counter}'") };
-        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, doubts, slip, message);
+        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, reasons, site, message);
         finding.concerns(&target);
         finding.concerns(&counter);
-        let label = if unit.uses_counter(counted) {
+        let label = if unit.uses_counter(do_loop) {
             "this loop runs over that dimension"
         } else {
             "this loop never uses its variable"
         };
-        file.add_evidence(&mut finding, file.tree.statements[counted.header].span, label);
+        file.add_evidence(&mut finding, file.tree.statements[do_loop.header].span, label);
         if finding.reasons.is_empty() {
             file.suggest(&mut finding, self.id, subscript.span, counter);
         }
@@ -345,46 +357,49 @@ impl<'u, 't> LoopStore<'u, 't> {
 
     /// Returns the dimension of the target that the loop variable should probably index, and the subscript written
     /// there. Returns `None` unless exactly one dimension fits.
-    fn displaced_dimension(&self, counted: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
+    fn displaced_dimension(&self, do_loop: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
         let names = || self.subscripts.iter().filter_map(|item| Shifted::new(item.expression()?).name);
-        let mut fitting = self.subscripts.iter().enumerate().filter_map(|(dimension, item)| {
+        let mut candidates = self.subscripts.iter().enumerate().filter_map(|(dimension, item)| {
             let subscript = item.expression()?;
-            let written = Shifted::new(subscript);
+            let index = Shifted::new(subscript);
             // A dimension that has a loop variable of its own is not displaced, unless that variable occurs twice.
-            let has_own_counter = written.name.is_some_and(|name| {
-                self.unit.is_active_counter(self.position, name) && names().filter(|&other| other == name).count() == 1
+            let has_own_counter = index.name.is_some_and(|name| {
+                self.unit.is_active_counter(self.position, name)
+                    && names().filter(|&other_name| other_name == name).count() == 1
             });
             let is_bound =
-                as_name(subscript).is_some() && [counted.start, counted.limit].map(Shifted::new).contains(&written);
-            let fits =
-                self.unit.runs_over(counted, &self.array, dimension) || is_bound && !self.unit.uses_counter(counted);
-            (fits && !has_own_counter).then_some((dimension, subscript))
+                as_name(subscript).is_some() && [do_loop.start, do_loop.limit].map(Shifted::new).contains(&index);
+            let is_candidate =
+                self.unit.runs_over(do_loop, &self.array, dimension) || is_bound && !self.unit.uses_counter(do_loop);
+            (is_candidate && !has_own_counter).then_some((dimension, subscript))
         });
-        fitting.next().filter(|_| fitting.next().is_none())
+        candidates.next().filter(|_| candidates.next().is_none())
     }
 
     /// Returns `None` if assigning the same element in each iteration may be intended. Otherwise returns the reasons
     /// that lower the L002 finding.
-    fn repetition_doubts(&self, counted: &CountedLoop<'_>, dimension: usize) -> Option<Vec<LoopReason>> {
+    fn repetition_doubts(&self, do_loop: &CountedLoop<'_>, dimension: usize) -> Option<Vec<LoopReason>> {
         let unit = self.unit;
-        let others = self.other_references(counted)?;
-        if self.may_be_read_by_callee(counted) {
+        let other_mentions = self.other_references(do_loop)?;
+        if self.may_be_read_by_callee(do_loop) {
             return None;
         }
-        if !unit.uses_counter(counted) {
+        if !unit.uses_counter(do_loop) {
             // If the body lists the elements of the dimension one by one, the loop is only redundant.
             let slot = |reference: &Reference| {
                 reference.parts[self.part].lists.first()?.items.get(dimension)?.expression().map(Shifted::new)
             };
-            let is_alike =
-                |one: &&Mention<'_>| one.access == Access::Assigned && slot(one.reference) == slot(self.target);
-            let is_idle = !self.varies(counted) && !unit.has_calls(unit.body(counted.id));
-            return (is_idle && others.iter().all(is_alike)).then(Vec::new);
+            let assigns_same_element = |mention: &&Mention<'_>| {
+                mention.access == Access::Assigned && slot(mention.reference) == slot(self.target)
+            };
+            let is_idle = !self.varies(do_loop) && !unit.has_calls(unit.body(do_loop.id));
+            return (is_idle && other_mentions.iter().all(assigns_same_element)).then(Vec::new);
         }
         // The value belongs to this iteration, and the next iteration overwrites it before anything reads it.
-        let is_lost = self.varies(counted) && others.iter().all(|one| self.is_at_counter(one, counted, dimension));
-        let may_keep_last = !others.is_empty() && !self.is_subscript_in_value(counted);
-        let doubt = may_keep_last.then_some(LoopReason::KeepsLastValue);
-        (is_lost && self.guards(counted).is_empty()).then(|| Vec::from_iter(doubt))
+        let is_lost = self.varies(do_loop)
+            && other_mentions.iter().all(|mention| self.is_at_counter(mention, do_loop, dimension));
+        let may_keep_last = !other_mentions.is_empty() && !self.is_subscript_in_value(do_loop);
+        let reason = may_keep_last.then_some(LoopReason::KeepsLastValue);
+        (is_lost && self.guards(do_loop).is_empty()).then(|| Vec::from_iter(reason))
     }
 }

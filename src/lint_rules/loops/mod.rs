@@ -53,7 +53,7 @@ impl Family for Loops {
         let file = LoopFile::new(context);
         let ranges = RangeCounts::new(&file);
         let (mut findings, mut duplicates) = (Vec::new(), Vec::new());
-        let (repeated, new): (Vec<_>, Vec<_>) = context.procedures().partition(|it| it.repeats_primary());
+        let (repeated, new): (Vec<_>, Vec<_>) = context.procedures().partition(|procedure| procedure.repeats_primary());
         for procedure in new {
             let unit = LoopUnit::new(&file, procedure);
             findings.extend(stale::findings(&unit));

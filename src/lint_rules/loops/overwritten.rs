@@ -23,12 +23,13 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let pairs: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
     let findings = pairs.iter().enumerate().filter_map(|(index, &(first, second))| {
         let first_value = |store: &Mention<'_>| plain_value(unit, store.position).map(form);
-        let is_filled_alike = |(other, its_second): &(&Mention<'_>, &Mention<'_>)| {
-            let interleaves = other.position < second.position && first.position < its_second.position;
-            other.symbol == first.symbol && interleaves && first_value(other) == first_value(first)
+        let has_same_fill = |(other_first, other_second): &(&Mention<'_>, &Mention<'_>)| {
+            let interleaves = other_first.position < second.position && first.position < other_second.position;
+            other_first.symbol == first.symbol && interleaves && first_value(other_first) == first_value(first)
         };
-        let mut neighbours = [index.wrapping_sub(1), index + 1].into_iter().filter_map(|other| pairs.get(other));
-        finding(unit, first, second, neighbours.any(is_filled_alike))
+        let mut neighbours =
+            [index.wrapping_sub(1), index + 1].into_iter().filter_map(|neighbour| pairs.get(neighbour));
+        finding(unit, first, second, neighbours.any(has_same_fill))
     });
     findings.collect()
 }
@@ -74,9 +75,10 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
     let names_parent =
         |mention: &Mention<'_>| mention.reference.parts.iter().any(|part| file.resolved.is_parent_component(part));
     let interferes = |mention: &Mention<'_>| {
-        let other = file.resolved.symbol(mention.symbol);
-        let is_alias = mention.symbol != first.symbol && (other.is_pointer || variable.is_pointer && other.is_target);
-        matches!(other.kind, SymbolKind::StatementFunction { .. } | SymbolKind::AssociateName { .. })
+        let declaration = file.resolved.symbol(mention.symbol);
+        let is_alias =
+            mention.symbol != first.symbol && (declaration.is_pointer || variable.is_pointer && declaration.is_target);
+        matches!(declaration.kind, SymbolKind::StatementFunction { .. } | SymbolKind::AssociateName { .. })
             || mention.symbol == first.symbol
                 && mention.access != Access::Assigned
                 && (names_parent(first) || names_parent(mention))
@@ -85,8 +87,9 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
                 && mention.position != second.position
                 && in_subscripts(mention.symbol)
     };
-    let is_transparent =
-        |at: FlowPosition| plain_value(unit, at).is_some() && !unit.mentions.at(at).iter().any(interferes);
+    let is_transparent = |position: FlowPosition| {
+        plain_value(unit, position).is_some() && !unit.mentions.at(position).iter().any(interferes)
+    };
     (range.start().index()..=range.end().index()).map(FlowPosition::new).all(is_transparent).then_some(second)
 }
 
@@ -108,7 +111,7 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
     }
     // Authors often keep an alternative formula above the one in use. A list with a wrong slot, or one formula for two
     // directions, has two values of the same structure.
-    let doubt = match differences(old, new) {
+    let reason = match differences(old, new) {
         None => Some(LoopReason::DifferentFormula),
         Some(OperandDifferences { leaves: 0, subscripts: 0 }) => Some(LoopReason::SameOperands),
         Some(OperandDifferences { leaves: 0, subscripts: 2.. }) => None,
@@ -118,8 +121,8 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
     let span = span_of(second.reference);
     let target = file.quote(statement, span);
     let message = format!("'{target}' is assigned again before its value is used");
-    let slip = SlipSite { statement, span, label: "overwritten here" };
-    let mut finding = file.finding(&OVERWRITTEN_VALUE, doubt, slip, message);
+    let site = SlipSite { statement, span, label: "overwritten here" };
+    let mut finding = file.finding(&OVERWRITTEN_VALUE, reason, site, message);
     finding.concerns(&target);
     file.add_evidence(&mut finding, unit.statement(first.position).span, "this value is never used");
     Some(finding)
@@ -142,7 +145,7 @@ pub(super) fn is_renamed_formula(old: &Expression, new: &Expression) -> bool {
 
 /// Compares two expressions; `None` if their operators differ.
 fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences> {
-    let mut found = OperandDifferences::default();
+    let mut counts = OperandDifferences::default();
     let mut pending = vec![(old, new)];
     while let Some((old, new)) = pending.pop() {
         let (old, new) = (unparenthesised(old), unparenthesised(new));
@@ -157,18 +160,18 @@ fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences>
             (ExpressionKind::Reference(old), ExpressionKind::Reference(new))
                 if old.parts.iter().map(|part| part.name.name).eq(new.parts.iter().map(|part| part.name.name)) =>
             {
-                found.subscripts += 1;
+                counts.subscripts += 1;
             }
             (ExpressionKind::Reference(old), ExpressionKind::Reference(new))
                 if old.arguments().next().is_some() == new.arguments().next().is_some() =>
             {
-                found.leaves += 1;
+                counts.leaves += 1;
             }
-            (ExpressionKind::Literal(_), ExpressionKind::Literal(_)) => found.leaves += 1,
+            (ExpressionKind::Literal(_), ExpressionKind::Literal(_)) => counts.leaves += 1,
             _ => return None,
         }
     }
-    Some(found)
+    Some(counts)
 }
 
 /// Tests whether an assigned value is a constant. Programs often assign such a default value and then overwrite it.
@@ -180,7 +183,7 @@ fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression)
         )
     };
     let mut in_value =
-        unit.mentions.at(target.position).iter().filter(|one| value.span.encloses(span_of(one.reference)));
+        unit.mentions.at(target.position).iter().filter(|mention| value.span.encloses(span_of(mention.reference)));
     matches!(terms(value)[..], [(_, Expression { kind: ExpressionKind::Literal(_), .. })]) || in_value.all(is_constant)
 }
 
@@ -190,6 +193,7 @@ fn has_fixed_slot(unit: &LoopUnit<'_, '_>, target: &Mention<'_>) -> bool {
     let items = last_subscripts(target.reference).map_or(&[][..], |(_, items)| items);
     let mut subscripts = items.iter().filter_map(|item| item.expression());
     target.reference.parts.len() > 1 && target.reference.arguments().next().is_none()
-        || subscripts
-            .any(|one| Shifted::new(one).base.is_none() || file.resolved.constant(file.tree, id, one).is_some())
+        || subscripts.any(|subscript| {
+            Shifted::new(subscript).base.is_none() || file.resolved.constant(file.tree, id, subscript).is_some()
+        })
 }

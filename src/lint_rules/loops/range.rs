@@ -59,77 +59,77 @@ fn ascending((start, limit): WrittenRange, step: i64) -> WrittenRange {
 
 /// Returns the L004 findings of a unit.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Finding> {
-    let written = unit.counted_loops().filter(|counted| !unit.file.tree.is_from_macro(counted.header));
-    let check = |counted| {
-        misplaced_step(unit, counted)
-            .or_else(|| reversed(unit, counted, counts))
-            .map(|finding| Finding { skipped_code: body_location(unit, counted), ..finding })
-            .or_else(|| single_point(unit, counted))
+    let loops = unit.counted_loops().filter(|do_loop| !unit.file.tree.is_from_macro(do_loop.header));
+    let check = |do_loop| {
+        misplaced_step(unit, do_loop)
+            .or_else(|| reversed(unit, do_loop, counts))
+            .map(|finding| Finding { skipped_code: body_location(unit, do_loop), ..finding })
+            .or_else(|| single_point(unit, do_loop))
     };
-    written.filter_map(check).collect()
+    loops.filter_map(check).collect()
 }
 
 /// Returns the location of a loop without its DO statement, unless the loop ends in another file.
-fn body_location(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Location> {
-    let ends = [counted.header, unit.flow.loops.loops[counted.id].last];
+fn body_location(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Location> {
+    let ends = [do_loop.header, unit.flow.loops.loops[do_loop.id].last];
     let [header, last] = ends.map(|id| unit.file.location(unit.file.tree.statements[id].span));
     (header.path == last.path).then_some(Location { start: header.end, ..last })
 }
 
-fn range_span(counted: &CountedLoop<'_>) -> Span {
-    Span::new(counted.start.span.start, counted.step.unwrap_or(counted.limit).span.end)
+fn range_span(do_loop: &CountedLoop<'_>) -> Span {
+    Span::new(do_loop.start.span.start, do_loop.step.unwrap_or(do_loop.limit).span.end)
 }
 
 /// Finds a loop whose limit and step are swapped, as in `do k = n, -1, 1`.
-fn misplaced_step(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {
-    let (file, id, step) = (unit.file, counted.header, counted.step?);
-    let start = Shifted::new(counted.start);
+fn misplaced_step(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Finding> {
+    let (file, id, step) = (unit.file, do_loop.header, do_loop.step?);
+    let start = Shifted::new(do_loop.start);
     let is_size = start.name.is_some() || start.base.is_none() && start.offset > 0;
-    if !is_size || Shifted::new(counted.limit) != Shifted::literal(-1) || Shifted::new(step) != Shifted::literal(1) {
+    if !is_size || Shifted::new(do_loop.limit) != Shifted::literal(-1) || Shifted::new(step) != Shifted::literal(1) {
         return None;
     }
-    let slip = SlipSite { statement: id, span: range_span(counted), label: "counts up to -1" };
+    let site = SlipSite { statement: id, span: range_span(do_loop), label: "counts up to -1" };
     let message = "The step and the last value of the loop seem to be exchanged".to_owned();
-    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, None, slip, message);
-    file.suggest(&mut finding, id, range_span(counted), format!("{}, 1, -1", file.text(id, counted.start.span)));
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, None, site, message);
+    file.suggest(&mut finding, id, range_span(do_loop), format!("{}, 1, -1", file.text(id, do_loop.start.span)));
     Some(finding)
 }
 
 /// Returns the limit and the size of a negative step, if the comma between them seems to be lost: `do k = n, 2 -1`.
-fn lost_comma<'t>(file: &LoopFile<'_>, counted: &CountedLoop<'t>) -> Option<(&'t Expression, i64)> {
-    let [(false, limit), (true, step)] = terms(counted.limit)[..] else { return None };
+fn lost_comma<'t>(file: &LoopFile<'_>, do_loop: &CountedLoop<'t>) -> Option<(&'t Expression, i64)> {
+    let [(false, limit), (true, step)] = terms(do_loop.limit)[..] else { return None };
     let Shifted { base: None, offset: size, .. } = Shifted::new(step) else { return None };
-    let is_apart = || file.text(counted.header, counted.limit.span).ends_with(" -1");
-    (counted.step.is_none() && (Shifted::new(limit).base.is_none() || is_apart())).then_some((limit, size))
+    let is_apart = || file.text(do_loop.header, do_loop.limit.span).ends_with(" -1");
+    (do_loop.step.is_none() && (Shifted::new(limit).base.is_none() || is_apart())).then_some((limit, size))
 }
 
 /// Finds a loop whose bounds are in the wrong order for its step, as in `do k = n, 1` and `do k = 1, n, -1`.
-fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
-    let (file, id) = (unit.file, counted.header);
-    let step = counted.step.map_or(Shifted::literal(1), Shifted::new);
-    let (last, size) = lost_comma(file, counted).unwrap_or((counted.limit, 1));
-    let (low, high) = ascending((Shifted::new(counted.start), Shifted::new(last)), step.offset);
-    let position = unit.flow.loops.loops[counted.id].first;
+fn reversed(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
+    let (file, id) = (unit.file, do_loop.header);
+    let step = do_loop.step.map_or(Shifted::literal(1), Shifted::new);
+    let (last, size) = lost_comma(file, do_loop).unwrap_or((do_loop.limit, 1));
+    let (low, high) = ascending((Shifted::new(do_loop.start), Shifted::new(last)), step.offset);
+    let position = unit.flow.loops.loops[do_loop.id].first;
     let is_counter = |bound: Shifted| bound.name.is_some_and(|name| unit.is_active_counter(position, name));
     if step.base.is_some() || is_counter(low) || is_counter(high) {
         return None;
     }
-    let (opposite, alike) = (counts.count(high, low), counts.count(low, high));
-    let doubt = match (low.base, high.base) {
+    let (opposite, same_order_count) = (counts.count(high, low), counts.count(low, high));
+    let reason = match (low.base, high.base) {
         (None, None) if low.offset > high.offset && high.offset > 0 => None,
         _ if low.base == high.base && low.offset > high.offset => Some(LoopReason::DisabledLoop),
         _ if low.base == high.base || low.offset > 0 || high.offset < 0 => return None,
-        (Some(_), None) if high.offset <= MAX_LOW_END && opposite >= alike => None,
+        (Some(_), None) if high.offset <= MAX_LOW_END && opposite >= same_order_count => None,
         (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite == 0 => Some(LoopReason::NoOppositeRange),
-        (Some(_), Some(_)) if opposite >= 3 * alike => None,
+        (Some(_), Some(_)) if opposite >= 3 * same_order_count => None,
         _ => return None,
     };
-    let (start, limit) = (file.text(id, counted.start.span), file.text(id, counted.limit.span));
+    let (start, limit) = (file.text(id, do_loop.start.span), file.text(id, do_loop.limit.span));
     let (direction, label) =
         if step.offset < 0 { ("down", "the step is negative") } else { ("up", "the step is positive") };
     let message = format!("The loop counts {direction} from '{start}' to '{limit}', so its body is probably skipped");
-    let slip = SlipSite { statement: id, span: range_span(counted), label };
-    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, doubt, slip, message);
+    let site = SlipSite { statement: id, span: range_span(do_loop), label };
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
     finding.concerns(&start);
     finding.concerns(&limit);
     if low.base != high.base && opposite > 0 {
@@ -138,70 +138,78 @@ fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCo
             counted_noun(opposite, "other range")
         ));
     }
-    if counted.step.is_none() {
-        file.suggest(&mut finding, id, range_span(counted), format!("{start}, {}, -{size}", file.text(id, last.span)));
+    if do_loop.step.is_none() {
+        file.suggest(&mut finding, id, range_span(do_loop), format!("{start}, {}, -{size}", file.text(id, last.span)));
     }
     Some(finding)
 }
 
-/// Returns a nearby loop that shares one bound with `counted`, and applies the same formulas to other arrays. Nothing
-/// else may assign the arrays of `counted`.
-fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, counted: &CountedLoop<'_>) -> Option<&'u CountedLoop<'t>> {
-    let stores = |counted: &CountedLoop<'_>| {
-        let (all, body) = (unit.mentions.all(), unit.body(counted.id));
-        let inside = all[all.partition_point(|it| it.position < *body.start())..].iter().take(MAX_REFERENCES);
-        Vec::from_iter(inside.filter(|it| body.contains(&it.position) && it.access == Access::Assigned))
+/// Returns a nearby loop that shares one bound with `do_loop`, and applies the same formulas to other arrays. Nothing
+/// else may assign the arrays of `do_loop`.
+fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> Option<&'u CountedLoop<'t>> {
+    let stores = |candidate: &CountedLoop<'_>| {
+        let (mentions, body) = (unit.mentions.all(), unit.body(candidate.id));
+        let later_mentions = mentions[mentions.partition_point(|mention| mention.position < *body.start())..]
+            .iter()
+            .take(MAX_REFERENCES);
+        Vec::from_iter(
+            later_mentions.filter(|mention| body.contains(&mention.position) && mention.access == Access::Assigned),
+        )
     };
-    let is_copy = |(own, other): (&&Mention<'_>, &Mention<'_>)| {
-        let key = ArrayKey::new(own.symbol, &own.reference.parts);
-        let values = plain_value(unit, own.position).zip(plain_value(unit, other.position));
-        values.is_some_and(|(own, other)| is_renamed_formula(own, other))
-            && unit.mentions.within(&key, unit.all_positions()).all(|it| it.is_read() || it.position == own.position)
+    let is_copy = |(own_store, other_store): (&&Mention<'_>, &Mention<'_>)| {
+        let key = ArrayKey::new(own_store.symbol, &own_store.reference.parts);
+        let values = plain_value(unit, own_store.position).zip(plain_value(unit, other_store.position));
+        values.is_some_and(|(own_value, other_value)| is_renamed_formula(own_value, other_value))
+            && unit
+                .mentions
+                .within(&key, unit.all_positions())
+                .all(|mention| mention.is_read() || mention.position == own_store.position)
     };
-    let (own, bound, header) = (stores(counted), Shifted::new(counted.start), unit.flow.loops.loops[counted.id].first);
+    let (own_stores, bound, header) =
+        (stores(do_loop), Shifted::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first);
     let nearby = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
-    nearby.filter_map(|at| unit.loop_at(FlowPosition::new(at))).find(|other| {
-        (Shifted::new(other.start) == bound) != (Shifted::new(other.limit) == bound)
-            && !own.is_empty()
-            && own.len() == stores(other).len()
-            && own.iter().zip(stores(other)).all(is_copy)
+    nearby.filter_map(|position| unit.loop_at(FlowPosition::new(position))).find(|other_loop| {
+        (Shifted::new(other_loop.start) == bound) != (Shifted::new(other_loop.limit) == bound)
+            && !own_stores.is_empty()
+            && own_stores.len() == stores(other_loop).len()
+            && own_stores.iter().zip(stores(other_loop)).all(is_copy)
     })
 }
 
 /// Finds `do j = je, je` if no other code fills the array and the indexed dimension has more than one element.
 ///
 /// A loop over one boundary row is common, but then the unit also treats the other rows, or copies from them.
-fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {
-    let (file, id, bound) = (unit.file, counted.header, Shifted::new(counted.start));
-    if as_reference(counted.start).is_none_or(|it| it.arguments().next().is_some())
-        || bound != Shifted::new(counted.limit)
+fn single_point(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Finding> {
+    let (file, id, bound) = (unit.file, do_loop.header, Shifted::new(do_loop.start));
+    if as_reference(do_loop.start).is_none_or(|reference| reference.arguments().next().is_some())
+        || bound != Shifted::new(do_loop.limit)
     {
         return None;
     }
-    let body = unit.body(counted.id);
-    let counter = ArrayKey { symbol: counted.symbol, components: Vec::new() };
+    let body = unit.body(do_loop.id);
+    let counter = ArrayKey { symbol: do_loop.symbol, components: Vec::new() };
     let fills_one_row = |site: &SubscriptSite<'_>| {
         let key = site.key();
-        let mut all = unit.mentions.within(&key, unit.all_positions());
+        let mut mentions = unit.mentions.within(&key, unit.all_positions());
         file.bounds(&key, site.dimension)
             .is_some_and(|(lower, upper)| lower != upper && [lower, upper].contains(&bound))
-            && all
+            && mentions
                 .by_ref()
                 .take(MAX_REFERENCES)
-                .all(|one| body.contains(&one.position) == (one.access == Access::Assigned))
-            && all.next().is_none()
+                .all(|mention| body.contains(&mention.position) == (mention.access == Access::Assigned))
+            && mentions.next().is_none()
     };
     let leaves_rest_unset = unit
         .mentions
         .within(&counter, body.clone())
         .take(MAX_REFERENCES)
         .any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
-    let twin = wider_twin(unit, counted);
-    let doubt = (!leaves_rest_unset && twin.is_none()).then_some(LoopReason::BoundaryRow);
-    let start = file.quote(id, counted.start.span);
+    let twin = wider_twin(unit, do_loop);
+    let reason = (!leaves_rest_unset && twin.is_none()).then_some(LoopReason::BoundaryRow);
+    let start = file.quote(id, do_loop.start.span);
     let message = format!("The loop starts and ends at '{start}'");
-    let slip = SlipSite { statement: id, span: range_span(counted), label: "only one iteration" };
-    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, doubt, slip, message);
+    let site = SlipSite { statement: id, span: range_span(do_loop), label: "only one iteration" };
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
     finding.concerns(&start);
     if let Some(twin) = twin {
         file.add_evidence(&mut finding, range_span(twin), "the same formula for another array has this range");

@@ -42,18 +42,23 @@ enum StaleSource {
 /// Returns the L001 findings of a unit.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     // ENTRY adds paths that the flow graph lacks.
-    if unit.flow.statements.indices().any(|at| matches!(unit.statement(at).kind, StatementKind::Entry { .. })) {
+    if unit
+        .flow
+        .statements
+        .indices()
+        .any(|position| matches!(unit.statement(position).kind, StatementKind::Entry { .. }))
+    {
         return Vec::new();
     }
-    let counters: FxHashSet<SymbolId> = unit.counted_loops().map(|counted| counted.symbol).collect();
+    let counters: FxHashSet<SymbolId> = unit.counted_loops().map(|do_loop| do_loop.symbol).collect();
     let initialised = initialised_by_data(unit);
     let mut groups: BTreeMap<(SymbolId, StaleSource), Vec<Mention<'_>>> = BTreeMap::new();
-    for (index, used) in unit.flow.effects.uses.iter().enumerate() {
-        let symbol = unit.flow.effects.variables.symbol(used.variable);
+    for (index, usage) in unit.flow.effects.uses.iter().enumerate() {
+        let symbol = unit.flow.effects.variables.symbol(usage.variable);
         let is_candidate = counters.contains(&symbol) || unit.flow.values.of_use[index].is_none();
         if is_candidate && let Some(source) = stale_source(unit, index, symbol, initialised.contains(&symbol)) {
             let key = ArrayKey { symbol, components: Vec::new() };
-            let reads = unit.mentions.within(&key, used.position..=used.position).filter(|mention| mention.is_read());
+            let reads = unit.mentions.within(&key, usage.position..=usage.position).filter(|mention| mention.is_read());
             groups.entry((symbol, source)).or_default().extend(reads);
         }
     }
@@ -126,8 +131,8 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         if is_call && unit.is_active_counter(definition.position, variable.name) {
             continue;
         }
-        let counted = unit.loop_at(definition.position).filter(|counted| counted.symbol == symbol)?;
-        if unit.is_left_early(counted.id) || !matches!(counted.increment, Some(1 | -1)) {
+        let do_loop = unit.loop_at(definition.position).filter(|do_loop| do_loop.symbol == symbol)?;
+        if unit.is_left_early(do_loop.id) || !matches!(do_loop.increment, Some(1 | -1)) {
             return None;
         }
         headers.push(definition.position);
@@ -178,8 +183,8 @@ fn unset_finding(unit: &LoopUnit<'_, '_>, reads: &[Mention<'_>]) -> Option<Findi
     let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
     let name = unit.file.quote(statement, span);
     let message = format!("'{name}' is used as a subscript before it is set");
-    let slip = SlipSite { statement, span, label: "no loop or assignment gives it a value" };
-    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, only_printed(unit, &suspects), slip, message);
+    let site = SlipSite { statement, span, label: "no loop or assignment gives it a value" };
+    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, only_printed(unit, &suspects), site, message);
     finding.concerns(&name);
     complete(unit, &mut finding, &suspects);
     Some(finding)
@@ -196,11 +201,11 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
         None => is_own_limit(unit, read) || replaces_counter(unit, finished, read),
     };
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
-    let outside = suspects.iter().find(|read| excess(unit, finished, read).is_some_and(|excess| excess > 0));
+    let out_of_bounds_read = suspects.iter().find(|read| excess(unit, finished, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
-    let is_evident =
-        outside.is_some() || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read));
-    let doubt =
+    let is_evident = out_of_bounds_read.is_some()
+        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read));
+    let reason =
         if is_evident { None } else { epilogue(unit, finished, reads).or_else(|| only_printed(unit, &suspects)) };
 
     let (file, statement, span) = (unit.file, unit.flow.statements[first.position], span_of(first.reference));
@@ -208,15 +213,15 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     let side = if step > 0 { "above" } else { "below" };
     let label = format!("'{name}' is one {side} '{}' here", file.quote(finished.header, finished.limit.span));
     let message = format!("Loop variable '{name}' is used after its loop has ended");
-    let slip = SlipSite { statement, span, label: &label };
-    let mut finding = file.finding(&STALE_LOOP_VARIABLE, doubt, slip, message);
+    let site = SlipSite { statement, span, label: &label };
+    let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
     finding.concerns(&name);
     file.add_evidence(
         &mut finding,
         file.tree.statements[finished.header].span,
         "this is the last loop that sets the variable",
     );
-    if let Some((read, site)) = outside.and_then(|read| Some((read, subscript_site(read)?))) {
+    if let Some((read, site)) = out_of_bounds_read.and_then(|read| Some((read, subscript_site(read)?))) {
         let element = file.quote(unit.flow.statements[read.position], span_of(site.array));
         finding.remark(format!("'{element}' is outside the bounds of the array"));
     }
@@ -226,12 +231,13 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
 
 /// Adds labels for the other statements that read the same stale value.
 pub(super) fn cite_others(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
-    let others: Vec<_> = suspects.chunk_by(|one, next| one.position == next.position).skip(1).collect();
-    for reads in others.iter().take(MAX_LISTED) {
+    let other_statements: Vec<_> =
+        suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
+    for reads in other_statements.iter().take(MAX_LISTED) {
         unit.file.add_evidence(finding, span_of(reads[0].reference), "also used here");
     }
-    if others.len() > MAX_LISTED {
-        finding.remark(format!("{} more statements use the same value", others.len() - MAX_LISTED));
+    if other_statements.len() > MAX_LISTED {
+        finding.remark(format!("{} more statements use the same value", other_statements.len() - MAX_LISTED));
     }
 }
 
@@ -240,9 +246,9 @@ fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention
     cite_others(unit, finding, suspects);
     if let [read] = suspects
         && finding.severity > Severity::Note
-        && let Some(counted) = intended_counter(unit, read)
+        && let Some(do_loop) = intended_counter(unit, read)
     {
-        let replacement = unit.file.text(counted.header, counted.variable.span);
+        let replacement = unit.file.text(do_loop.header, do_loop.variable.span);
         unit.file.suggest(finding, unit.flow.statements[read.position], span_of(read.reference), replacement);
     }
 }
@@ -251,8 +257,8 @@ fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention
 /// over that dimension and whose variable is missing from the array reference.
 fn intended_counter<'u, 't>(unit: &'u LoopUnit<'_, 't>, read: &Mention<'_>) -> Option<&'u CountedLoop<'t>> {
     let site = subscript_site(read)?;
-    let mut candidates = unit.loops_around(read.position).filter(|counted| {
-        !has_subscript(&site, counted.variable.name) && unit.runs_over(counted, &site.key(), site.dimension)
+    let mut candidates = unit.loops_around(read.position).filter(|do_loop| {
+        !has_subscript(&site, do_loop.variable.name) && unit.runs_over(do_loop, &site.key(), site.dimension)
     });
     candidates.next().filter(|_| candidates.next().is_none())
 }
@@ -288,12 +294,12 @@ fn epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mentio
         _ => limit.offset > i64::from(limit.base.is_none()),
     };
     let next = Shifted { offset: limit.offset.saturating_add(finished.increment.unwrap_or(0)), ..limit };
-    let continues = |read: &Mention<'_>| {
+    let is_continuation = |read: &Mention<'_>| {
         let kind = &unit.statement(read.position).kind;
         let is_written_in_loop = |site: &SubscriptSite<'_>| {
             let key = site.key();
             let mut in_loop = unit.mentions.within(&key, unit.body(finished.id));
-            in_loop.any(|one| matches!(one.access, Access::Assigned | Access::PointerAssigned))
+            in_loop.any(|mention| matches!(mention.access, Access::Assigned | Access::PointerAssigned))
         };
         if matches!(kind, StatementKind::PointerAssignment { .. }) {
             return subscript_site(read).is_some_and(|site| is_written_in_loop(&site));
@@ -318,7 +324,7 @@ fn epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mentio
     nearby.find_map(|read| {
         if stops_short && !is_at_start(read) {
             Some(LoopReason::StopsShort)
-        } else if continues(read) {
+        } else if is_continuation(read) {
             Some(LoopReason::ContinuesLoop)
         } else {
             is_count(unit, finished, read).then_some(LoopReason::UsedAsCount)
@@ -347,8 +353,8 @@ fn is_output(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
 /// Tests whether a read of a finished loop's variable is the limit of a new loop over the same variable, as in
 /// `do i = is, i`.
 fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
-    let is_own = |counted: &CountedLoop<'_>| as_name(counted.limit) == Some(counted.variable.name);
-    unit.loop_at(read.position).is_some_and(|counted| counted.symbol == read.symbol && is_own(counted))
+    let is_limit_counter = |do_loop: &CountedLoop<'_>| as_name(do_loop.limit) == Some(do_loop.variable.name);
+    unit.loop_at(read.position).is_some_and(|do_loop| do_loop.symbol == read.symbol && is_limit_counter(do_loop))
 }
 
 /// Tests whether a read of a finished loop's variable was probably meant to be the innermost loop's variable, as `i` in
@@ -356,11 +362,12 @@ fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
 /// left side of the assignment.
 fn replaces_counter(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
-    let Some(counted) = unit.loops_around(read.position).next() else { return false };
+    let Some(innermost_loop) = unit.loops_around(read.position).next() else { return false };
     let in_value = |mention: &Mention<'_>| value.span.encloses(span_of(mention.reference));
-    let mut counters = unit.mentions.at(read.position).iter().filter(|one| one.symbol == counted.symbol).peekable();
+    let mut counters =
+        unit.mentions.at(read.position).iter().filter(|mention| mention.symbol == innermost_loop.symbol).peekable();
     matches!(read.context, MentionContext::Value)
-        && counted.header > finished.header
+        && innermost_loop.header > finished.header
         && in_value(read)
         && as_name(value).is_none()
         && counters.peek().is_some()

@@ -66,10 +66,10 @@ pub(crate) fn findings(calls: &[SwappedCall]) -> impl Iterator<Item = Finding> {
 pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<SwappedCall> {
     let calls = Vec::from_iter(calls.iter().filter_map(named_call));
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
-    let mut in_place = FxHashSet::default();
+    let mut matching_arguments = FxHashSet::default();
     for call in &calls {
         let matching = (0..call.arguments.len()).filter(|&index| call.namesakes[index] == Some(index));
-        in_place.extend(matching.map(|index| (call.callee, index)));
+        matching_arguments.extend(matching.map(|index| (call.callee, index)));
     }
     let report = |call: &NamedCall<'_, '_>| {
         let cycles = cycles(call);
@@ -77,7 +77,7 @@ pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<Swappe
         let dummies = [left, right].map(|position| call.dummies[position].to_owned());
         let commutes = |callee| call.resolved.inspect(callee, |body| Some(is_symmetric(body, &dummies))) == Some(true);
         let is_deliberate =
-            in_place.contains(&(call.callee, left)) || call.resolved.callees.iter().copied().any(commutes);
+            matching_arguments.contains(&(call.callee, left)) || call.resolved.callees.iter().copied().any(commutes);
         (!is_deliberate).then(|| SwappedCall { dummies, finding: finding(call, &cycles) })
     };
     calls.iter().filter_map(report).collect()
@@ -88,10 +88,10 @@ fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f
     let [part] = site.reference?.parts.as_slice() else { return None };
     let items = &part.lists.first().filter(|list| list.items.len() > 1)?.items;
     let mut lists =
-        resolved.callees.iter().map(|it| Vec::from_iter(it.dummies.iter().map(|dummy| dummy.name.as_str())));
+        resolved.callees.iter().map(|callee| Vec::from_iter(callee.dummies.iter().map(|dummy| dummy.name.as_str())));
     let dummies: Vec<&str> = match site.interface {
         Some(interface) => interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect(),
-        None => lists.next().filter(|first| lists.all(|other| other == *first))?,
+        None => lists.next().filter(|first| lists.all(|list| list == *first))?,
     };
     let is_recursive = site.known().and_then(|callee| callee.own_unit()) == Some(resolved.caller.id);
     if is_recursive || items.len() > dummies.len() {
@@ -99,12 +99,19 @@ fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f
     }
     let positions: FxHashMap<&str, usize> = dummies.iter().copied().zip(0..).collect();
     let arguments: Vec<&Argument> = items.iter().take_while(|item| item.keyword.is_none()).collect();
-    let namesake = |argument: &&Argument| {
+    let matching_position = |argument: &&Argument| {
         let name = as_reference(argument.expression()?)?.parts.last()?.name.name;
         positions.get(tree.names.text(name)).copied()
     };
-    let namesakes = arguments.iter().map(namesake).collect();
-    Some(NamedCall { resolved, statement: site.statement, callee: site.symbol?, dummies, arguments, namesakes })
+    let matching_positions = arguments.iter().map(matching_position).collect();
+    Some(NamedCall {
+        resolved,
+        statement: site.statement,
+        callee: site.symbol?,
+        dummies,
+        arguments,
+        namesakes: matching_positions,
+    })
 }
 
 /// Returns the cycles of positions whose actual arguments have the same type and are each named like the dummy argument
@@ -120,7 +127,8 @@ fn cycles(call: &NamedCall<'_, '_>) -> Vec<Vec<usize>> {
         next(&first)?;
         let positions = std::iter::successors(Some(first), |index| next(index).filter(|&next| next > first));
         let cycle = Vec::from_iter(positions.take(call.namesakes.len()));
-        let is_meaningful = next(cycle.last()?) == Some(first) && cycle.iter().all(|&at| call.dummies[at].len() > 1);
+        let is_meaningful =
+            next(cycle.last()?) == Some(first) && cycle.iter().all(|&position| call.dummies[position].len() > 1);
         // A type is unknown if a module is missing, but the compiler has then checked the interface.
         (is_meaningful && FxHashSet::from_iter(cycle.iter().filter_map(type_of)).len() <= 1).then_some(cycle)
     };
@@ -132,7 +140,8 @@ fn cycles(call: &NamedCall<'_, '_>) -> Vec<Vec<usize>> {
 fn are_exchangeable(left: &str, right: &str) -> bool {
     let without_digits = |name: &str| name.replace(|letter: char| letter.is_ascii_digit(), "");
     let renames = |from: &str, to: &str| {
-        left.match_indices(from).any(|(at, _)| right == format!("{}{to}{}", &left[..at], &left[at + from.len()..]))
+        left.match_indices(from)
+            .any(|(offset, _)| right == format!("{}{to}{}", &left[..offset], &left[offset + from.len()..]))
     };
     left.len().max(right.len()) <= 2
         || without_digits(left) == without_digits(right)
@@ -188,34 +197,43 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
     let (file, cycle) = (&LoopFile::new(call.resolved.caller.file), &cycles[0]);
     let (id, left, right, is_pair) = (call.statement, cycle[0], cycle[1], cycle.len() == 2);
     let (first, second) = (call.arguments[left].span, call.arguments[right].span);
-    let doubt = if is_pair && cycles.len() > 1 {
+    let reason = if is_pair && cycles.len() > 1 {
         Some(LoopReason::SeveralPairs)
     } else if cycle
         .iter()
         .zip(cycle[1..].iter().chain([&left]))
-        .any(|(&one, &next)| are_exchangeable(call.dummies[one], call.dummies[next]))
+        .any(|(&position, &next)| are_exchangeable(call.dummies[position], call.dummies[next]))
     {
         Some(LoopReason::ExchangeableNames)
     } else {
         (is_result(call, left) != is_result(call, right)).then_some(LoopReason::InputAndResult)
     };
     let callee = file.tree.names.text(file.resolved.symbol(call.callee).name);
-    let (one, other) = (file.quote(id, first), file.quote(id, second));
+    let (first_text, second_text) = (file.quote(id, first), file.quote(id, second));
     let fault = if is_pair { "swapped" } else { "out of order, along with others" };
-    let message = format!("Arguments '{one}' and '{other}' of '{callee}' seem to be {fault}");
-    let slip = SlipSite { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
-    let mut finding = file.finding(&SWAPPED_ARGUMENTS, doubt, slip, message);
-    for subject in [&one, &other, callee] {
+    let message = format!("Arguments '{first_text}' and '{second_text}' of '{callee}' seem to be {fault}");
+    let site = SlipSite { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
+    let mut finding = file.finding(&SWAPPED_ARGUMENTS, reason, site, message);
+    for subject in [&first_text, &second_text, callee] {
         finding.concerns(subject);
     }
-    for &at in &cycle[1..] {
-        file.add_evidence(&mut finding, call.arguments[at].span, format!("passed as '{}'", call.dummies[at]));
+    for &position in &cycle[1..] {
+        file.add_evidence(
+            &mut finding,
+            call.arguments[position].span,
+            format!("passed as '{}'", call.dummies[position]),
+        );
     }
-    let both = Span::new(first.start, second.end);
-    let location = file.location(both);
+    let combined_span = Span::new(first.start, second.end);
+    let location = file.location(combined_span);
     if is_pair && cycles.len() == 1 && location.start.line == location.end.line {
         let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
-        file.suggest(&mut finding, id, both, format!("{}{between}{}", file.text(id, second), file.text(id, first)));
+        file.suggest(
+            &mut finding,
+            id,
+            combined_span,
+            format!("{}{between}{}", file.text(id, second), file.text(id, first)),
+        );
     } else {
         finding.help("Exchange the arguments, or pass them with keywords if the order is intended");
     }

@@ -55,11 +55,20 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// Analyses an executable unit.
     pub(super) fn new(file: &'f LoopFile<'t>, procedure: ProcedureContext<'t, '_>) -> Self {
         let (flow, mentions) = (procedure.flow(), procedure.mentions());
-        let counted = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
+        let counted_loops = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
         let exits = do_loop_exits(file.tree, &flow.statements, &flow.control, &flow.loops);
         let reachable = reachable_blocks(flow);
         let has_internal = file.tree.units[procedure.id].contains.is_some();
-        LoopUnit { file, flow, mentions, counted, exits, reachable, has_internal, subscripts: OnceCell::new() }
+        LoopUnit {
+            file,
+            flow,
+            mentions,
+            counted: counted_loops,
+            exits,
+            reachable,
+            has_internal,
+            subscripts: OnceCell::new(),
+        }
     }
 
     /// Returns the statement at a position.
@@ -84,7 +93,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
 
     /// Returns the counted loop whose DO statement is at a position.
     pub(super) fn loop_at(&self, position: FlowPosition) -> Option<&CountedLoop<'t>> {
-        let index = self.flow.loops.loops.binary_search_by_key(&position, |found| found.first).ok()?;
+        let index = self.flow.loops.loops.binary_search_by_key(&position, |flow_loop| flow_loop.first).ok()?;
         self.counted[index].as_ref()
     }
 
@@ -110,9 +119,9 @@ impl<'f, 't> LoopUnit<'f, 't> {
     }
 
     /// Tests whether the body of a loop refers to the loop variable.
-    pub(super) fn uses_counter(&self, counted: &CountedLoop<'_>) -> bool {
-        let key = ArrayKey { symbol: counted.symbol, components: Vec::new() };
-        self.mentions.within(&key, self.body(counted.id)).next().is_some()
+    pub(super) fn uses_counter(&self, do_loop: &CountedLoop<'_>) -> bool {
+        let key = ArrayKey { symbol: do_loop.symbol, components: Vec::new() };
+        self.mentions.within(&key, self.body(do_loop.id)).next().is_some()
     }
 
     /// Tests whether a statement in a range calls a procedure that may have side effects.
@@ -135,8 +144,8 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// Tests whether a loop runs over one dimension of an array: either the loop and the dimension have the same upper
     /// bound, apart from a constant offset, or the unit uses the name of the loop variable as a subscript in that
     /// dimension.
-    pub(super) fn runs_over(&self, counted: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
-        let top = if counted.increment.is_some_and(i64::is_negative) { counted.start } else { counted.limit };
+    pub(super) fn runs_over(&self, do_loop: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
+        let top = if do_loop.increment.is_some_and(i64::is_negative) { do_loop.start } else { do_loop.limit };
         let is_near = |upper: Shifted, top: Shifted| upper == top || upper.base.is_some() && upper.base == top.base;
         let subscripts = self.subscripts.get_or_init(|| {
             let entry = |mention: &Mention<'_>| {
@@ -146,7 +155,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
             self.mentions.all().iter().filter_map(entry).collect()
         });
         self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, Shifted::new(top)))
-            || subscripts.contains(&(array.clone(), dimension, counted.variable.name))
+            || subscripts.contains(&(array.clone(), dimension, do_loop.variable.name))
     }
 }
 
@@ -158,16 +167,16 @@ pub(super) fn span_of(reference: &Reference) -> Span {
 }
 
 fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<CountedLoop<'t>> {
-    let found = &flow.loops.loops[id];
+    let flow_loop = &flow.loops.loops[id];
     let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } =
-        &file.tree.statements[found.header].kind
+        &file.tree.statements[flow_loop.header].kind
     else {
         return None;
     };
-    let induction = found.variables.first()?;
+    let induction = flow_loop.variables.first()?;
     Some(CountedLoop {
         id,
-        header: found.header,
+        header: flow_loop.header,
         variable: variable.as_name()?,
         symbol: canonical(file.resolved, induction.symbol),
         start: lower,

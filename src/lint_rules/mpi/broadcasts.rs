@@ -27,14 +27,14 @@ impl Graph {
     }
 
     fn reached<'p>(&self, seeds: impl IntoIterator<Item = (Key, &'p str)>) -> Reached<'p> {
-        let (mut pending, mut reached) = (VecDeque::from_iter(seeds), Reached::default());
+        let (mut pending, mut causes) = (VecDeque::from_iter(seeds), Reached::default());
         while let Some((node, cause)) = pending.pop_front() {
-            reached.entry(node).or_insert_with(|| {
+            causes.entry(node).or_insert_with(|| {
                 pending.extend(self.0.get(&node).into_iter().flatten().map(|&next| (next, cause)));
                 cause
             });
         }
-        reached
+        causes
     }
 }
 
@@ -50,13 +50,19 @@ fn passed(call: &Call) -> impl Iterator<Item = (Key, Key)> {
 
 /// Returns the facts after applying the guards that test a result of `MPI_COMM_RANK`, or a copy or test of one.
 fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, ProcedureFacts>> {
-    let (procedures, inquiry, mut graph) = (program.iter().map(|&(_, it)| it), key("mpi_comm_rank"), Graph::default());
-    let inquiries = procedures.clone().flat_map(|it| &it.calls).filter(|call| call.callee == inquiry);
+    let (procedures, inquiry, mut graph) =
+        (program.iter().map(|&(_, procedure)| procedure), key("mpi_comm_rank"), Graph::default());
+    let inquiries = procedures.clone().flat_map(|procedure| &procedure.calls).filter(|call| call.callee == inquiry);
     inquiries.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
     procedures.clone().flat_map(ProcedureFacts::copies).for_each(|(variable, source)| graph.add(source, variable));
     // A flag that is a setting, or that a call may broadcast, can be true on all ranks.
-    let settings = procedures.clone().flat_map(|it| &it.reads).flat_map(|read| &read.members).map(|it| it.key);
-    let arguments = procedures.clone().flat_map(|it| &it.calls).flat_map(passed).map(|(_, variable)| variable);
+    let settings = procedures
+        .clone()
+        .flat_map(|procedure| &procedure.reads)
+        .flat_map(|read| &read.members)
+        .map(|member| member.key);
+    let arguments =
+        procedures.clone().flat_map(|procedure| &procedure.calls).flat_map(passed).map(|(_, variable)| variable);
     let roles = procedures.clone().flat_map(|procedure| procedure.roles.keys());
     let mut flags =
         FxHashSet::from_iter(roles.filter(|(_, role)| *role == Role::RaisedByOneRank).map(|&(flag, _)| flag));
@@ -76,17 +82,17 @@ fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, 
 
 /// Returns the procedures that all ranks may execute: those without callers, and their callees outside root-only code.
 fn on_all_ranks<'p>(program: &[&'p ProcedureFacts]) -> Vec<&'p ProcedureFacts> {
-    let (mut graph, mut called) = (Graph::default(), FxHashSet::default());
+    let (mut graph, mut callees) = (Graph::default(), FxHashSet::default());
     for procedure in program {
         let calls = procedure.calls.iter().map(|call| (key(&procedure.name), call.callee, call.is_root_only));
         for (from, to, is_root_only) in calls.chain(procedure.generics.iter().map(|&(from, to)| (from, to, false))) {
-            called.extend((from != to).then_some(to));
+            callees.extend((from != to).then_some(to));
             graph.add(from, if is_root_only { from } else { to });
         }
     }
-    let names = program.iter().map(|it| key(&it.name)).chain(graph.0.keys().copied());
-    let reached = graph.reached(names.filter(|name| !called.contains(name)).map(|name| (name, "")));
-    program.iter().copied().filter(|it| reached.contains_key(&key(&it.name))).collect()
+    let names = program.iter().map(|procedure| key(&procedure.name)).chain(graph.0.keys().copied());
+    let reachable = graph.reached(names.filter(|name| !callees.contains(name)).map(|name| (name, "")));
+    program.iter().copied().filter(|procedure| reachable.contains_key(&key(&procedure.name))).collect()
 }
 
 /// Returns the edges from dummy arguments to the actual arguments of `calls`, and the names of the known procedures.
@@ -94,45 +100,55 @@ fn argument_graph<'p>(
     procedures: &[&ProcedureFacts],
     calls: impl Iterator<Item = &'p Call>,
 ) -> (Graph, FxHashSet<Key>) {
-    let (mut graph, mut generics, mut known) = (Graph::default(), Graph::default(), FxHashSet::default());
-    procedures.iter().flat_map(|it| &it.generics).for_each(|&(generic, specific)| generics.add(specific, generic));
+    let (mut graph, mut generics, mut known_procedures) = (Graph::default(), Graph::default(), FxHashSet::default());
+    procedures
+        .iter()
+        .flat_map(|procedure| &procedure.generics)
+        .for_each(|&(generic, specific)| generics.add(specific, generic));
     // A serial stand-in for an MPI procedure does not show how MPI uses the arguments.
-    for procedure in procedures.iter().filter(|it| !it.name.starts_with("mpi_")) {
+    for procedure in procedures.iter().filter(|procedure| !procedure.name.starts_with("mpi_")) {
         for name in generics.reached([(key(&procedure.name), "")]).into_keys() {
-            known.insert(name);
-            for (at, &(keyword, dummy)) in procedure.dummies.iter().enumerate() {
-                slots(name, at, keyword).into_iter().for_each(|slot| graph.add(dummy, slot));
+            known_procedures.insert(name);
+            for (position, &(keyword, dummy)) in procedure.dummies.iter().enumerate() {
+                slots(name, position, keyword).into_iter().for_each(|slot| graph.add(dummy, slot));
             }
         }
     }
     calls.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
-    (graph, known)
+    (graph, known_procedures)
 }
 
-/// Returns the variables that `all` procedures broadcast, and those that the `procedures` of all ranks define and use.
-fn properties<'p>(all: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts]) -> [Reached<'p>; 3] {
-    let named_calls = |it: &&'p ProcedureFacts| it.calls.iter().zip(std::iter::repeat(it.name.as_str()));
+/// Returns the variables that `all_procedures` procedures broadcast, and those that the `procedures` of all ranks define and use.
+fn properties<'p>(all_procedures: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts]) -> [Reached<'p>; 3] {
+    let named_calls =
+        |procedure: &&'p ProcedureFacts| procedure.calls.iter().zip(std::iter::repeat(procedure.name.as_str()));
     let calls = || procedures.iter().flat_map(named_calls).filter(|(call, _)| !call.is_root_only);
-    let roles = || procedures.iter().flat_map(|&it| it.roles.keys().map(move |&(node, role)| (node, role, &*it.name)));
-    let with_role = |wanted| roles().filter_map(move |(node, role, name)| (role == wanted).then_some((node, name)));
+    let roles = || {
+        procedures
+            .iter()
+            .flat_map(|&procedure| procedure.roles.keys().map(move |&(node, role)| (node, role, &*procedure.name)))
+    };
+    let with_role =
+        |wanted_role| roles().filter_map(move |(node, role, name)| (role == wanted_role).then_some((node, name)));
     let arguments = |call: &'p Call| passed(call).map(|(_, variable)| (variable, ""));
-    let (mut graph, known) = argument_graph(procedures, calls().map(|(call, _)| call));
+    let (mut graph, known_procedures) = argument_graph(procedures, calls().map(|(call, _)| call));
 
     // A broadcast involves all ranks, even if its guard looks like a test for one.
-    let every_call = || all.iter().flat_map(|&it| &it.calls);
-    let (whole, _) = argument_graph(all, every_call());
+    let every_call = || all_procedures.iter().flat_map(|&procedure| &procedure.calls);
+    let (full_graph, _) = argument_graph(all_procedures, every_call());
     let first = |name: &'p str, keyword: &str| slots(key(name), 0, key(keyword)).map(|slot| (slot, name));
-    let mut broadcast = whole.reached(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
+    let mut broadcast =
+        full_graph.reached(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
     // A procedure that is named like a broadcast, but cannot be followed to one, may broadcast any argument.
-    let is_opaque = |call: &Call| call.is_named_broadcast && !call.slots().any(|it| broadcast.contains_key(&it));
-    broadcast.extend(whole.reached(every_call().filter(|it| is_opaque(it)).flat_map(arguments)));
+    let is_opaque = |call: &Call| call.is_named_broadcast && !call.slots().any(|slot| broadcast.contains_key(&slot));
+    broadcast.extend(full_graph.reached(every_call().filter(|call| is_opaque(call)).flat_map(arguments)));
 
     let mut defined = [first("mpi_get_address", "location"), first("mpi_address", "location")].concat();
     for (name, transfer) in library_transfers() {
-        let Operand::Argument(at, keyword) = transfer.buffer else { continue };
-        defined.extend(slots(name, at, keyword).map(|slot| (slot, "")));
+        let Operand::Argument(position, keyword) = transfer.buffer else { continue };
+        defined.extend(slots(name, position, keyword).map(|slot| (slot, "")));
     }
-    let defined = graph.reached(with_role(Role::Defined).chain(whole.reached(defined)));
+    let defined = graph.reached(with_role(Role::Defined).chain(full_graph.reached(defined)));
 
     for (variable, role, _) in roles() {
         match role {
@@ -141,32 +157,35 @@ fn properties<'p>(all: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts])
         }
     }
     let all_slots = |(call, name): (&'p Call, &'p str)| call.slots().map(move |slot| (slot, name));
-    let escaping = calls().filter(|(call, _)| !known.contains(&call.callee)).flat_map(all_slots);
+    let escaping = calls().filter(|(call, _)| !known_procedures.contains(&call.callee)).flat_map(all_slots);
     [broadcast, defined, graph.reached(with_role(Role::Used).chain(escaping))]
 }
 
 /// Returns the M003 findings of each file that has any.
 pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBuf, Vec<Finding>> {
-    let mut found = FxHashMap::<PathBuf, Vec<Finding>>::default();
+    let mut findings_by_file = FxHashMap::<PathBuf, Vec<Finding>>::default();
     let guarded = with_known_ranks(program);
-    let all = Vec::from_iter(guarded.iter().map(Cow::as_ref));
-    let procedures = on_all_ranks(&all);
-    let shared = FxHashSet::from_iter(procedures.iter().map(|it| &it.name));
-    let reads =
-        program.iter().zip(&all).flat_map(|(&(path, _), it)| it.reads.iter().map(move |read| (path, &it.name, read)));
+    let all_procedures = Vec::from_iter(guarded.iter().map(Cow::as_ref));
+    let procedures = on_all_ranks(&all_procedures);
+    let shared = FxHashSet::from_iter(procedures.iter().map(|procedure| &procedure.name));
+    let reads = program
+        .iter()
+        .zip(&all_procedures)
+        .flat_map(|(&(path, _), procedure)| procedure.reads.iter().map(move |read| (path, &procedure.name, read)));
     let (on_root, on_all): (Vec<_>, Vec<_>) =
-        reads.partition(|(_, name, it)| it.is_root_only || !shared.contains(name));
+        reads.partition(|(_, name, read)| read.is_root_only || !shared.contains(name));
     if on_root.is_empty() {
-        return found;
+        return findings_by_file;
     }
-    let [broadcast, mut defined, used] = properties(&all, &procedures);
+    let [broadcast, mut defined, used_variables] = properties(&all_procedures, &procedures);
     // The same READ may lack its guard in a serial configuration.
     let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
     let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
     defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.key, "")));
     for (path, _, GroupRead { location, members, .. }) in on_root {
-        let (sent, mut missing): (Vec<_>, Vec<_>) = members.iter().partition(|it| broadcast.contains_key(&it.key));
-        missing.retain(|member| used.contains_key(&member.key) && !defined.contains_key(&member.key));
+        let (sent, mut missing): (Vec<_>, Vec<_>) =
+            members.iter().partition(|member| broadcast.contains_key(&member.key));
+        missing.retain(|member| used_variables.contains_key(&member.key) && !defined.contains_key(&member.key));
         if missing.is_empty() || missing.len() > sent.len() || !pending.remove(location) {
             continue;
         }
@@ -178,9 +197,12 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
         for member in missing {
             defined.insert(member.key, "");
             finding.concerns(&member.name);
-            finding.cite(member.location.clone(), format!("all ranks use this value in '{}'", used[&member.key]));
+            finding.cite(
+                member.location.clone(),
+                format!("all ranks use this value in '{}'", used_variables[&member.key]),
+            );
         }
-        found.entry(path.to_path_buf()).or_default().push(finding);
+        findings_by_file.entry(path.to_path_buf()).or_default().push(finding);
     }
-    found
+    findings_by_file
 }

@@ -84,7 +84,7 @@ pub(super) struct Call {
 impl Call {
     /// Returns the *slot* of each argument, which identifies the dummy argument by keyword or position.
     pub(super) fn slots(&self) -> impl Iterator<Item = Key> {
-        (0..).zip(&self.arguments).map(|(at, (keyword, _))| key((self.callee, keyword.unwrap_or(at))))
+        (0..).zip(&self.arguments).map(|(position, (keyword, _))| key((self.callee, keyword.unwrap_or(position))))
     }
 }
 
@@ -127,8 +127,8 @@ impl<'t> Keys<'t> {
                 key(text)
             } else {
                 let unit = names.scope_kind(symbol.scope);
-                let unit = if let ScopeKind::Unit(it) = unit { tree.unit_name(it) } else { None };
-                let local = || key((self.view.path().as_os_str(), unit.map(|it| tree.names.text(it)), text));
+                let unit = if let ScopeKind::Unit(unit_id) = unit { tree.unit_name(unit_id) } else { None };
+                let local = || key((self.view.path().as_os_str(), unit.map(|name| tree.names.text(name)), text));
                 symbol.use_associated.then(|| variable_name(tree, names, id)).flatten().map_or_else(local, key)
             }
         })
@@ -158,14 +158,17 @@ fn is_procedure(kind: &SymbolKind) -> bool {
 pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
     let (tree, names) = (view.tree(), view.names());
     let text = |name| tree.names.text(name);
-    let is_detailed =
-        names.symbols().any(|it| matches!(it.kind, SymbolKind::Namelist) || text(it.name).starts_with("mpi_"));
+    let is_detailed = names
+        .symbols()
+        .any(|symbol| matches!(symbol.kind, SymbolKind::Namelist) || text(symbol.name).starts_with("mpi_"));
     let mut units = vec![ProcedureFacts::default(); tree.units.len()];
     let (keys, mut root_only) = (Keys::new(view), index_vec![false; tree.statements.len()]);
     walk_guards(tree, &mut |operand, id, guarded| {
         if is_named_like_rank(tree, operand) {
             root_only[guarded].raw.fill(true);
-        } else if let Some((unit, variable)) = tree.unit_of[id].zip(as_name(operand).and_then(|it| keys.name(id, it))) {
+        } else if let Some((unit, variable)) =
+            tree.unit_of[id].zip(as_name(operand).and_then(|name| keys.name(id, name)))
+        {
             units[unit.index()].guards.push((variable, guarded.start.index()..guarded.end.index()));
         }
     });
@@ -179,12 +182,15 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
         } else if id == tree.units[unit].first {
             facts.has_host = tree.units[unit].parent.is_some();
             facts.name = tree.unit_name(unit).map_or("main program", text).to_owned();
-            facts.dummies.extend(tree.subprogram(unit).iter().flat_map(|it| &it.dummies).map_while(|dummy| {
-                let DummyArgument::Name(dummy) = dummy else { return None };
-                Some((key(text(dummy.name)), keys.name(tree.units[unit].last, dummy.name)?))
-            }));
+            facts.dummies.extend(tree.subprogram(unit).iter().flat_map(|subprogram| &subprogram.dummies).map_while(
+                |dummy| {
+                    let DummyArgument::Name(dummy) = dummy else { return None };
+                    Some((key(text(dummy.name)), keys.name(tree.units[unit].last, dummy.name)?))
+                },
+            ));
         } else if let StatementKind::Use { items, .. } = kind {
-            let renamed = items.iter().filter_map(|it| Some((it.local.identifier(), it.remote.as_ref()?.identifier())));
+            let renamed =
+                items.iter().filter_map(|item| Some((item.local.identifier(), item.remote.as_ref()?.identifier())));
             let roles = renamed.map(|(local, remote)| (key(text(local.name)), Role::Holds(key(text(remote.name)))));
             facts.roles.extend(roles.map(|role| (role, id.index())));
         } else if let StatementKind::InputOutput(transfer) = kind
@@ -235,7 +241,9 @@ impl FactReader<'_> {
     fn declarations(&self) -> ProcedureFacts {
         let (tree, names, mut facts) = (self.view.tree(), self.view.names(), ProcedureFacts::default());
         let initial = if self.is_detailed { InitialValues::new(tree, names) } else { InitialValues::default() };
-        for (id, symbol) in self.keys.known.indices().zip(names.symbols()).filter(|(_, it)| it.declared.is_some()) {
+        for (id, symbol) in
+            self.keys.known.indices().zip(names.symbols()).filter(|(_, symbol)| symbol.declared.is_some())
+        {
             if let SymbolKind::Generic { specifics, .. } = &symbol.kind {
                 facts.generics.extend(specifics.iter().map(|specific| (self.keys.symbol(id), key(specific))));
             }
@@ -249,7 +257,8 @@ impl FactReader<'_> {
     fn raised_flag(&self, id: StatementId) -> Option<Key> {
         let kind = self.view.tree().statements[id].kind.executed();
         let StatementKind::Assignment { target, value } = kind else { return None };
-        let is_true = matches!(&value.kind, ExpressionKind::Literal(it) if it.kind == LiteralKind::Logical(true));
+        let is_true =
+            matches!(&value.kind, ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Logical(true));
         self.keys.name(id, target.as_name().filter(|_| is_true)?.name)
     }
 
@@ -260,9 +269,11 @@ impl FactReader<'_> {
         let (mut assigned, mut arguments) = (None, Vec::new());
         walk_references(&tree.names, kind, &mut |reference, access| {
             let name = reference.parts[0].name;
-            let Some(found) = names.symbol_at(id, name.name) else { return };
-            let (symbol, text) = (names.symbol(found), tree.names.text(name.name));
-            let mut spans = reference.arguments().map(|it| it.expression().map_or(name.span, |it| it.span));
+            let Some(symbol_id) = names.symbol_at(id, name.name) else { return };
+            let (symbol, text) = (names.symbol(symbol_id), tree.names.text(name.name));
+            let mut spans = reference
+                .arguments()
+                .map(|argument| argument.expression().map_or(name.span, |expression| expression.span));
             if access == Access::Called || is_procedure(&symbol.kind) {
                 let call = self.call(id, reference, facts);
                 arguments.extend(spans.zip(call.slots().map(Some)));
@@ -276,28 +287,29 @@ impl FactReader<'_> {
             }
             let mut add = |variable, role| _ = facts.roles.insert((self.keys.symbol(variable), role), id.index());
             let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_)) || text.starts_with("mpi_");
-            if let Some(target) = assigned.take_if(|target| !is_constant && *target != found) {
+            if let Some(target) = assigned.take_if(|target| !is_constant && *target != symbol_id) {
                 add(target, Role::Defined);
             }
             let argument = || arguments.iter().rfind(|(span, _)| (span.start..span.end).contains(&name.span.start));
             match access {
                 _ if !(self.is_detailed || symbol.use_associated || symbol.in_common || symbol.is_dummy) => {}
                 Access::Assigned => {
-                    assigned = Some(found);
+                    assigned = Some(symbol_id);
                     let StatementKind::Assignment { value, .. } = kind.executed() else { return };
                     let is_certain = tree.construct_of[id].is_none() && kind.action().is_none();
                     let is_reset = reference.as_name().is_some() && matches!(value.kind, ExpressionKind::Literal(_));
                     if is_certain && is_reset && !facts.reads.is_empty() {
-                        add(found, Role::Defined);
+                        add(symbol_id, Role::Defined);
                     }
-                    let sources = selectors(value, true).into_iter().filter_map(|it| self.keys.variable(id, it));
-                    sources.for_each(|source| add(found, Role::Holds(source)));
+                    let sources =
+                        selectors(value, true).into_iter().filter_map(|operand| self.keys.variable(id, operand));
+                    sources.for_each(|source| add(symbol_id, Role::Holds(source)));
                 }
-                Access::Input => add(found, Role::Defined),
+                Access::Input => add(symbol_id, Role::Defined),
                 Access::Read | Access::Selector if !is_constant => match (argument(), &*targets) {
-                    (Some((_, slot)), _) => slot.iter().for_each(|&slot| add(found, Role::Feeds(slot))),
-                    (None, Some(targets)) => targets.iter().for_each(|&target| add(found, Role::Feeds(target))),
-                    (None, None) => add(found, Role::Used),
+                    (Some((_, slot)), _) => slot.iter().for_each(|&slot| add(symbol_id, Role::Feeds(slot))),
+                    (None, Some(targets)) => targets.iter().for_each(|&target| add(symbol_id, Role::Feeds(target))),
+                    (None, None) => add(symbol_id, Role::Used),
                 },
                 _ => {}
             }
@@ -308,18 +320,21 @@ impl FactReader<'_> {
         let (tree, names) = (self.view.tree(), self.view.names());
         let name = call.parts.last().map_or("", |part| tree.names.text(part.name.name));
         let is_named_broadcast = name.contains("bcast") || name.contains("broadcast");
-        let keywords = call.arguments().map(|it| Some(key(tree.names.text(it.keyword?.name))));
-        let arguments = keywords.zip(call.arguments().map(|it| self.keys.variable(id, it.expression()?))).collect();
-        let argument = |at| call.arguments().nth(at)?.expression();
+        let keywords = call.arguments().map(|argument| Some(key(tree.names.text(argument.keyword?.name))));
+        let arguments =
+            keywords.zip(call.arguments().map(|argument| self.keys.variable(id, argument.expression()?))).collect();
+        let argument = |position| call.arguments().nth(position)?.expression();
         // A variable in COMMON with a count other than 1 may stand for the rest of its block.
         if is_named_broadcast
-            && let Some(first) = argument(0).and_then(as_reference).map(|it| it.parts[0].name.name)
+            && let Some(first) = argument(0).and_then(as_reference).map(|reference| reference.parts[0].name.name)
             && names.symbol_at(id, first).is_some_and(|symbol| names.symbol(symbol).in_common)
             && argument(1).is_some_and(|count| names.constant(tree, id, count) != Some(1))
         {
             for statement in &tree.statements {
                 let StatementKind::Common(blocks) = &statement.kind else { continue };
-                let rest = blocks.iter().flat_map(|block| block.entities.iter().skip_while(|it| it.name.name != first));
+                let rest = blocks
+                    .iter()
+                    .flat_map(|block| block.entities.iter().skip_while(|entity| entity.name.name != first));
                 facts.roles.extend(rest.map(|member| ((key(tree.names.text(member.name.name)), Role::Defined), 0)));
             }
         }
@@ -333,12 +348,16 @@ impl FactReader<'_> {
     fn targets(&self, id: StatementId) -> Option<Vec<Key>> {
         let (tree, names, mut targets) = (self.view.tree(), self.view.names(), Vec::new());
         let local = |target: &Reference| {
-            let found = names.symbol_at(id, target.parts[0].name.name).filter(|_| self.is_detailed)?;
-            (!names.symbol(found).is_dummy && !names.symbol(found).is_result).then(|| self.keys.symbol(found))
+            let symbol = names.symbol_at(id, target.parts[0].name.name).filter(|_| self.is_detailed)?;
+            (!names.symbol(symbol).is_dummy && !names.symbol(symbol).is_result).then(|| self.keys.symbol(symbol))
         };
         let construct = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
-        let (mut first, mut last) =
-            (id, construct.filter(|it| it.headers.binary_search(&id).is_ok()).map_or(id, |it| it.last));
+        let (mut first, mut last) = (
+            id,
+            construct
+                .filter(|construct| construct.headers.binary_search(&id).is_ok())
+                .map_or(id, |construct| construct.last),
+        );
         // The test of a search loop controls the whole loop and its variable.
         let search = construct.filter(|_| matches!(tree.statements[id].kind.executed(), StatementKind::Exit(None)));
         if let Some(search) = search {

@@ -22,26 +22,30 @@ const MAX_PREPARATION: usize = 8;
 /// Returns the M001 and M002 findings of a file, at most one for each statement.
 pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Finding> {
     let (tree, keys, in_any_build) = (view.tree(), Keys::new(view), LazyCell::new(|| view.names_in_any_build()));
-    let (mut found, mut fitting) = (Vec::new(), FxHashSet::default());
+    let (mut findings, mut matching_choices) = (Vec::new(), FxHashSet::default());
     for (id, statement) in tree.statements.iter_enumerated() {
         let StatementKind::Call { procedure: call } = statement.kind.executed() else { continue };
         let site = CallSite { tree, names: view.names(), id, call };
-        for ways in transfers.of_procedure(keys.callee(id, call)).chunk_by(|one, other| one.buffer == other.buffer) {
-            let Some(message) = site.message(ways, &keys, transfers) else { continue };
+        for buffer_transfers in
+            transfers.of_procedure(keys.callee(id, call)).chunk_by(|left, right| left.buffer == right.buffer)
+        {
+            let Some(message) = site.message(buffer_transfers, &keys, transfers) else { continue };
             // Branches that send one buffer with different datatypes select the right one when the program runs.
             let is_conditional = tree.construct_of[id].is_some() || statement.kind.action().is_some();
             let choice = is_conditional.then(|| (tree.unit_of[id], call.parts[0].name.name, form(message.buffer)));
             let holds_with = |names| CallSite { names, ..site }.wrong_datatype(&message).is_some();
             match site.wrong_datatype(&message).filter(|_| in_any_build.as_ref().is_none_or(holds_with)) {
-                Some(finding) => found.push((choice, finding)),
-                None => fitting.extend(choice),
+                Some(finding) => findings.push((choice, finding)),
+                None => matching_choices.extend(choice),
             }
-            found.extend(site.short_count(&message, &keys, transfers).map(|finding| (None, finding)));
+            findings.extend(site.short_count(&message, &keys, transfers).map(|finding| (None, finding)));
         }
     }
-    found.retain(|(choice, _)| !choice.is_some_and(|choice| fitting.contains(&choice)));
-    found.dedup_by(|(_, later), (_, first)| later.location == first.location && later.severity <= first.severity);
-    found.into_iter().map(|(_, finding)| finding).collect()
+    findings.retain(|(choice, _)| !choice.is_some_and(|choice| matching_choices.contains(&choice)));
+    findings.dedup_by(|(_, duplicate), (_, first)| {
+        duplicate.location == first.location && duplicate.severity <= first.severity
+    });
+    findings.into_iter().map(|(_, finding)| finding).collect()
 }
 
 /// One buffer of a call.
@@ -65,7 +69,10 @@ struct CallSite<'t> {
 
 impl<'t> CallSite<'t> {
     fn argument(self, operand: Operand) -> Option<&'t Expression> {
-        let keywords = self.call.arguments().map(|it| it.keyword.map(|it| key(self.tree.names.text(it.name))));
+        let keywords = self
+            .call
+            .arguments()
+            .map(|argument| argument.keyword.map(|keyword| key(self.tree.names.text(keyword.name))));
         self.call.arguments().nth(operand.find(keywords)?)?.expression()
     }
 
@@ -83,61 +90,66 @@ impl<'t> CallSite<'t> {
     }
 
     /// Returns the message for the transfers of one buffer, if its type and all its datatypes are known.
-    fn message(self, transfers: &[Transfer], keys: &Keys<'_>, all: &Transfers) -> Option<Message<'t>> {
-        let (buffer, mut ways) = (self.argument(transfers.first()?.buffer)?, Vec::new());
+    fn message(self, transfers: &[Transfer], keys: &Keys<'_>, program_transfers: &Transfers) -> Option<Message<'t>> {
+        let (buffer, mut variants) = (self.argument(transfers.first()?.buffer)?, Vec::new());
         let reference = as_reference(buffer)?;
         // MPI_IN_PLACE and MPI_BOTTOM are not data.
-        let symbol = self.symbol(reference).filter(|it| !self.tree.names.text(it.name).starts_with("mpi_"))?;
+        let symbol = self.symbol(reference).filter(|symbol| !self.tree.names.text(symbol.name).starts_with("mpi_"))?;
         for &transfer in transfers {
             let name = match transfer.datatype {
                 Operand::Fixed(name) => name,
-                given => keys.variable(self.id, self.argument(given).filter(|it| as_name(it).is_some())?)?,
+                operand => {
+                    keys.variable(self.id, self.argument(operand).filter(|argument| as_name(argument).is_some())?)?
+                }
             };
-            ways.extend(all.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
+            variants.extend(program_transfers.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.names, statement: self.id };
         let (type_, elements) = (context.type_of(buffer)?, items::size(context, buffer));
-        Some(Message { buffer, reference, symbol, type_, elements, ways })
+        Some(Message { buffer, reference, symbol, type_, elements, ways: variants })
     }
 
     fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
-        let Message { reference, symbol, ref ways, .. } = *message;
+        let Message { reference, symbol, ways: ref variants, .. } = *message;
         let declared = self.names.type_of(self.tree, self.id, reference)?;
         let (type_, kind) = (message.type_.category, message.type_.kind.stated_bytes());
         // A complex number may be sent as two reals, and two reals as a complex number.
         let part = |type_| if type_ == Complex { Real } else { type_ };
-        let fits = |(name, other, bytes): Datatype| {
+        let is_compatible = |(name, mpi_type, bytes): Datatype| {
             // By definition, this constant is the kind of MPI_INTEGER.
             let bytes = if name == "mpi_integer" { self.constant("mpi_integer_kind").unwrap_or(bytes) } else { bytes };
-            name == "mpi_byte" || part(other) == part(type_) && kind.is_none_or(|kind| kind == bytes)
+            name == "mpi_byte" || part(mpi_type) == part(type_) && kind.is_none_or(|kind| kind == bytes)
         };
         let size = |type_, bytes: i64| if type_ == Complex { bytes.saturating_mul(2) } else { bytes };
-        let own = size(type_, if type_ == Character { declared.length.unwrap_or(1) } else { kind.unwrap_or(4) });
-        let &(transfer, (name, other, bytes)) = ways.iter().max_by_key(|(_, (.., bytes))| bytes)?;
+        let element_size =
+            size(type_, if type_ == Character { declared.length.unwrap_or(1) } else { kind.unwrap_or(4) });
+        let &(transfer, (name, mpi_type, bytes)) = variants.iter().max_by_key(|(_, (.., bytes))| bytes)?;
         // With an explicit interface, the buffer has the type of the dummy argument, so the fault is in the wrapper.
         let is_explicit = transfer.is_type_checked || self.symbol(self.call)?.kind.interface().is_some();
         let (count, is_fixed) = (self.count(transfer), matches!(transfer.datatype, Operand::Fixed(_)));
-        if is_explicit && is_fixed || count == Some(0) || ways.iter().any(|&(_, datatype)| fits(datatype)) {
+        if is_explicit && is_fixed || count == Some(0) || variants.iter().any(|&(_, datatype)| is_compatible(datatype))
+        {
             return None;
         }
         let fault = format!("is {}, but is transferred as {}", message.type_, name.to_uppercase());
         let mut finding = self.finding(&MPI_DATATYPE, message, &fault, transfer.datatype);
-        let (sent, bounds) = (size(other, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
-        let is_ratio = |factor| self.names.constant(self.tree, self.id, factor) == Some(own / sent);
+        let (sent, bounds) = (size(mpi_type, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
+        let is_ratio = |factor| self.names.constant(self.tree, self.id, factor) == Some(element_size / sent);
         let is_scaled = self.argument(transfer.count).is_some_and(|count| match &count.kind {
             ExpressionKind::Binary(product) => product.operands().any(is_ratio),
             _ => is_ratio(count),
         });
         // External procedures often take arrays of any type, as data or as work space.
         let is_external = self.tree.units[self.tree.unit_of[self.id]?].parent.is_none();
-        let is_open =
-            is_external && symbol.is_dummy && bounds.is_some_and(|it| it.upper.is_none_or(|upper| upper == 1));
+        let is_open = is_external
+            && symbol.is_dummy
+            && bounds.is_some_and(|last_dimension| last_dimension.upper.is_none_or(|upper| upper == 1));
         let is_overlay =
-            symbol.equivalenced || symbol.in_common && bounds.is_none() || is_open && part(other) != part(type_);
-        let is_work_space = is_fixed && sent <= own && (bounds.is_some() || type_ == Character);
-        let is_computed = transfer.is_reduced && [type_, other].map(part).contains(&Real);
-        let may_count_parts = is_overlay || own == 1 || sent == 1 || is_scaled && !is_computed;
-        if own == sent && !is_computed {
+            symbol.equivalenced || symbol.in_common && bounds.is_none() || is_open && part(mpi_type) != part(type_);
+        let is_work_space = is_fixed && sent <= element_size && (bounds.is_some() || type_ == Character);
+        let is_computed = transfer.is_reduced && [type_, mpi_type].map(part).contains(&Real);
+        let may_count_parts = is_overlay || element_size == 1 || sent == 1 || is_scaled && !is_computed;
+        if element_size == sent && !is_computed {
             finding.lower(MpiReason::EqualSizes);
         } else if is_work_space || count != Some(1) && may_count_parts {
             finding.lower(MpiReason::RawStorage);
@@ -145,25 +157,29 @@ impl<'t> CallSite<'t> {
         Some(finding)
     }
 
-    fn short_count(self, message: &Message<'_>, keys: &Keys<'_>, all: &Transfers) -> Option<Finding> {
+    fn short_count(self, message: &Message<'_>, keys: &Keys<'_>, program_transfers: &Transfers) -> Option<Finding> {
         let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
         let is_array = self.names.shapes(self.tree, self.id, message.reference).last()?.is_some();
         let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
-        let mut ways = message.ways.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(it, _)| it);
-        let transfer = ways.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
-        let count = self.count(transfer).filter(|_| ways.all(|it| it.count == transfer.count))?;
+        let mut character_transfers =
+            message.ways.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(transfer, _)| transfer);
+        let transfer = character_transfers.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
+        let count =
+            self.count(transfer).filter(|_| character_transfers.all(|variant| variant.count == transfer.count))?;
         // The count for an array of strings may be only its size or only its length. A wrapper may loop over it.
         let is_one_element = count == length && matches!(transfer.datatype, Operand::Argument(..));
-        let length = length.checked_mul(message.elements.filter(|&it| it == count || is_one_element).unwrap_or(1))?;
+        let length = length
+            .checked_mul(message.elements.filter(|&elements| elements == count || is_one_element).unwrap_or(1))?;
         let fault =
             (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
         let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);
         finding.help("compute the count with LEN");
-        let part = [message.buffer, self.argument(transfer.count)?].map(|it| Some(form(it)));
+        let part = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
         let fills_part = |statement: &Statement| {
             let StatementKind::Call { procedure } = &statement.kind else { return false };
-            let passes = |wanted| procedure.arguments().any(|it| it.expression().map(form) == wanted);
-            part.into_iter().all(passes) && all.of_procedure(keys.callee(self.id, procedure)).is_empty()
+            let passes =
+                |expected_form| procedure.arguments().any(|argument| argument.expression().map(form) == expected_form);
+            part.into_iter().all(passes) && program_transfers.of_procedure(keys.callee(self.id, procedure)).is_empty()
         };
         if self.tree.statements[..self.id].iter().rev().take(MAX_PREPARATION).any(fills_part) {
             finding.lower(MpiReason::PartInUse);
@@ -171,11 +187,11 @@ impl<'t> CallSite<'t> {
         Some(finding)
     }
 
-    fn finding(self, rule: &'static Rule, message: &Message<'_>, fault: &str, blamed: Operand) -> Finding {
+    fn finding(self, rule: &'static Rule, message: &Message<'_>, fault: &str, faulty_operand: Operand) -> Finding {
         let location = |span| Location::from_span(&self.tree.source.texts, span);
         let text = expression_text(message.buffer, &self.tree.names, Style::Fortran);
         let mut finding = Finding::new(rule, location(self.tree.statements[self.id].span), format!("'{text}' {fault}"));
-        let span = self.argument(blamed).map_or(self.call.parts[0].name.span, |argument| argument.span);
+        let span = self.argument(faulty_operand).map_or(self.call.parts[0].name.span, |argument| argument.span);
         finding.blame(location(span), "does not match the buffer");
         if let Some(declaration) = message.symbol.declared {
             finding.cite(location(declaration), "declared here");

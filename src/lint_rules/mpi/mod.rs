@@ -45,10 +45,12 @@ impl ProgramFamily for Mpi {
     }
 
     fn solve(&mut self, files: &[(&Path, &Self::Facts)]) {
-        let all = Vec::from_iter(files.iter().flat_map(|&(path, facts)| facts.iter().map(move |it| (path, it))));
-        self.transfers = Transfers::new(&all);
-        self.files = broadcasts::findings(&all);
-        for (path, procedure) in all {
+        let procedures = Vec::from_iter(
+            files.iter().flat_map(|&(path, facts)| facts.iter().map(move |procedure| (path, procedure))),
+        );
+        self.transfers = Transfers::new(&procedures);
+        self.files = broadcasts::findings(&procedures);
+        for (path, procedure) in procedures {
             if procedure.calls.iter().any(|call| !self.transfers.of_procedure(call.callee).is_empty()) {
                 self.files.entry(path.to_path_buf()).or_default();
             }
@@ -62,8 +64,9 @@ impl Family for Mpi {
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
-        let Some(found) = self.files.get(file.view.path()) else { return Vec::new() };
-        let active = found.iter().filter(|it| file.view.is_active(&it.location.path, it.location.start.line));
+        let Some(findings) = self.files.get(file.view.path()) else { return Vec::new() };
+        let active =
+            findings.iter().filter(|finding| file.view.is_active(&finding.location.path, finding.location.start.line));
         active.cloned().chain(messages::findings(file.view, &self.transfers)).collect()
     }
 }

@@ -19,7 +19,9 @@ const OTHER_STEMS: [&str; 11] =
 
 /// Tests whether an operand has a usual name for a rank, or for a flag that is true on one rank.
 pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
-    let name = as_reference(operand).and_then(|it| it.parts.last()).map_or("", |it| tree.names.text(it.name.name));
+    let name = as_reference(operand)
+        .and_then(|reference| reference.parts.last())
+        .map_or("", |part| tree.names.text(part.name.name));
     let has_any = |stems: &[&str]| stems.iter().any(|stem| name.contains(stem));
     RANK_NAMES.contains(&name) || has_any(&RANK_STEMS) && (!has_any(&OTHER_STEMS) || name.starts_with("main"))
 }
@@ -27,22 +29,28 @@ pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
 /// Visits each condition's [`selectors`], with its statement and the statements that only one rank executes if the
 /// selector is a rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
 pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
-    let jumps = LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|own| Jumps::new(tree, own))));
+    let jumps =
+        LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|statement| Jumps::new(tree, statement))));
     #[expect(clippy::wildcard_enum_match_arm, reason = "other statements may continue with the next statement")]
     let destination = |jump: StatementId| match tree.statements[jump].kind.executed() {
         GoTo(label) => jumps[tree.unit_of[jump]?.index()].labelled(*label),
         Return(_) | Stop { .. } => {
             tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
         }
-        Cycle(_) | Exit(_) => std::iter::successors(tree.construct_of[jump], |&it| tree.constructs[it].parent)
-            .find_map(|it| (tree.constructs[it].kind == ConstructKind::Do).then_some(tree.constructs[it].last)),
+        Cycle(_) | Exit(_) => {
+            std::iter::successors(tree.construct_of[jump], |&construct| tree.constructs[construct].parent).find_map(
+                |construct| {
+                    (tree.constructs[construct].kind == ConstructKind::Do).then_some(tree.constructs[construct].last)
+                },
+            )
+        }
         _ => None,
     };
     for (id, statement) in tree.statements.iter_enumerated() {
         let block = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
         if let (Case { ranges, .. }, Some(block)) = (&statement.kind, block)
             && let [CaseRange::Value(_)] = ranges[..]
-            && let Some(SelectCase(selector)) = block.headers.first().map(|&it| &tree.statements[it].kind)
+            && let Some(SelectCase(selector)) = block.headers.first().map(|&header| &tree.statements[header].kind)
         {
             visit(unparenthesised(selector), id, id..block.branch_end(id));
         }
@@ -57,7 +65,9 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
         } else {
             continue;
         };
-        for (outcome, branch) in [(true, id..next), (false, next..end)].into_iter().filter(|(_, it)| !it.is_empty()) {
+        for (outcome, branch) in
+            [(true, id..next), (false, next..end)].into_iter().filter(|(_, branch)| !branch.is_empty())
+        {
             selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
         }
     }
@@ -71,11 +81,11 @@ pub(super) fn selectors(condition: &Expression, outcome: bool) -> Vec<&Expressio
     }
     let ExpressionKind::Binary(chain) = &condition.kind else { return Vec::from_iter(outcome.then_some(condition)) };
     let (operator, right) = &chain.rest[0];
-    let is_one = || Shifted::new(right) == Shifted::literal(1);
+    let is_literal_one = || Shifted::new(right) == Shifted::literal(1);
     match (operator, outcome) {
-        (And, true) | (Or, false) => chain.operands().flat_map(|it| selectors(it, outcome)).collect(),
+        (And, true) | (Or, false) => chain.operands().flat_map(|operand| selectors(operand, outcome)).collect(),
         (Equal | LessEqual, true) | (NotEqual | Greater, false) => chain.operands().collect(),
-        (Less, true) | (GreaterEqual, false) if is_one() => chain.operands().collect(),
+        (Less, true) | (GreaterEqual, false) if is_literal_one() => chain.operands().collect(),
         _ => Vec::new(),
     }
 }

@@ -52,16 +52,18 @@ impl Operand {
     /// Returns the index of the actual argument, given the keywords of a call.
     pub(super) fn find(self, keywords: impl Iterator<Item = Option<Key>>) -> Option<usize> {
         let Operand::Argument(position, keyword) = self else { return None };
-        keywords.enumerate().position(|(at, given)| given.map_or(at == position, |given| given == keyword))
+        keywords.enumerate().position(|(index, actual_keyword)| {
+            actual_keyword.map_or(index == position, |actual_keyword| actual_keyword == keyword)
+        })
     }
 
     /// Translates an operand of a callee to an operand of its caller.
     fn through(self, call: &Call, caller: &ProcedureFacts) -> Operand {
         let Operand::Argument(..) = self else { return self };
         let index = self.find(call.arguments.iter().map(|&(keyword, _)| keyword));
-        let (_, actual) = index.map(|at| call.arguments[at]).unwrap_or_default();
+        let (_, actual) = index.map(|index| call.arguments[index]).unwrap_or_default();
         match caller.dummies.iter().enumerate().find(|(_, (_, dummy))| Some(*dummy) == actual) {
-            Some((at, &(keyword, _))) => Operand::Argument(at, keyword),
+            Some((position, &(keyword, _))) => Operand::Argument(position, keyword),
             None => actual.map_or(Operand::Unknown, Operand::Fixed),
         }
     }
@@ -82,12 +84,14 @@ pub(super) struct Transfer {
 
 /// Returns the buffers of the MPI procedures, each with the key of its procedure.
 pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
-    let mut found = Vec::new();
-    for (name, dummies) in SIGNATURES.iter().flat_map(|(names, dummies)| names.split(' ').map(move |it| (it, dummies)))
+    let mut transfers = Vec::new();
+    for (name, dummies) in
+        SIGNATURES.iter().flat_map(|(names, dummies)| names.split(' ').map(move |name| (name, dummies)))
     {
-        let operand = |own: &str, shared: &str| {
-            let found = dummies.split(' ').enumerate().find(|(_, dummy)| [own, shared].contains(dummy));
-            found.map_or(Operand::Unknown, |(at, dummy)| Operand::Argument(at, key(dummy)))
+        let operand = |specific_name: &str, shared: &str| {
+            let matching_dummy =
+                dummies.split(' ').enumerate().find(|(_, dummy)| [specific_name, shared].contains(dummy));
+            matching_dummy.map_or(Operand::Unknown, |(position, dummy)| Operand::Argument(position, key(dummy)))
         };
         for (side, _) in dummies.split(' ').filter_map(|dummy| dummy.split_once("buf")) {
             let transfer = Transfer {
@@ -98,10 +102,10 @@ pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
                 is_reduced: dummies.ends_with(" op"),
                 is_type_checked: false,
             };
-            found.extend(["mpi_", "mpi_i"].map(|prefix| (key(format!("{prefix}{name}")), transfer)));
+            transfers.extend(["mpi_", "mpi_i"].map(|prefix| (key(format!("{prefix}{name}")), transfer)));
         }
     }
-    found
+    transfers
 }
 
 /// The buffers of all procedures, and the values that variables may hold.
@@ -114,21 +118,30 @@ pub(super) struct Transfers {
 
 impl Transfers {
     pub(super) fn new(program: &[(&Path, &ProcedureFacts)]) -> Self {
-        let (mut all, mut found) = (Transfers::default(), library_transfers());
+        let (mut table, mut pending) = (Transfers::default(), library_transfers());
         for _ in 0..=MAX_DEPTH {
-            found.drain(..).for_each(|(name, transfer)| _ = all.procedures.entry(name).or_default().insert(transfer));
+            pending
+                .drain(..)
+                .for_each(|(name, transfer)| _ = table.procedures.entry(name).or_default().insert(transfer));
             for (_, caller) in program {
                 for &(generic, specific) in &caller.generics {
                     let checked = |transfer| (generic, Transfer { is_type_checked: true, ..transfer });
-                    found.extend(all.of_procedure(specific).into_iter().map(checked));
+                    pending.extend(table.of_procedure(specific).into_iter().map(checked));
                 }
                 for call in &caller.calls {
-                    for it in all.of_procedure(call.callee) {
+                    for callee_transfer in table.of_procedure(call.callee) {
                         let [buffer, count, datatype] =
-                            [it.buffer, it.count, it.datatype].map(|it| it.through(call, caller));
+                            [callee_transfer.buffer, callee_transfer.count, callee_transfer.datatype]
+                                .map(|operand| operand.through(call, caller));
                         if let Operand::Argument(..) = buffer {
-                            let transfer = Transfer { buffer, count, datatype, is_type_checked: caller.has_host, ..it };
-                            found.push((key(&caller.name), transfer));
+                            let transfer = Transfer {
+                                buffer,
+                                count,
+                                datatype,
+                                is_type_checked: caller.has_host,
+                                ..callee_transfer
+                            };
+                            pending.push((key(&caller.name), transfer));
                         }
                     }
                 }
@@ -136,23 +149,23 @@ impl Transfers {
         }
         // If the versions of a wrapper order their arguments differently, a call does not show which one is the buffer.
         for (_, version) in program {
-            let Some(transfers) = all.procedures.get_mut(&key(&version.name)) else { continue };
+            let Some(transfers) = table.procedures.get_mut(&key(&version.name)) else { continue };
             for (position, &(keyword, _)) in version.dummies.iter().enumerate() {
                 transfers.retain(
-                    |it| !matches!(it.buffer, Operand::Argument(at, name) if name == keyword && at != position),
+                    |transfer| !matches!(transfer.buffer, Operand::Argument(buffer_position, name) if name == keyword && buffer_position != position),
                 );
             }
         }
         let creators = ["mpi_type_commit", "mpi_type_match_size", "mpi_type_create_f90_real"].map(key);
         for (_, procedure) in program {
-            let mut add = |variable, value| _ = all.values.entry(variable).or_default().insert(value);
+            let mut add = |variable, value| _ = table.values.entry(variable).or_default().insert(value);
             let creations = procedure.calls.iter().filter(|call| creators.contains(&call.callee));
             let created = creations.flat_map(|call| &call.arguments).filter_map(|&(_, variable)| variable);
             created.chain(procedure.dummies.iter().map(|&(_, dummy)| dummy)).for_each(|variable| add(variable, None));
             let copies = procedure.copies().filter(|&(_, value)| value != key("mpi_datatype_null"));
             copies.for_each(|(variable, value)| add(variable, Some(value)));
         }
-        all
+        table
     }
 
     /// Returns the transfers of a procedure, ordered by buffer.
@@ -162,19 +175,19 @@ impl Transfers {
 
     /// Returns the predefined datatypes that a name may stand for, or `None` if it may have another value.
     pub(super) fn datatypes(&self, name: Key) -> Option<Vec<Datatype>> {
-        let (mut found, mut names) = (Vec::new(), BTreeSet::from([name]));
+        let (mut datatypes, mut names) = (Vec::new(), BTreeSet::from([name]));
         for _ in 0..MAX_DEPTH {
             for name in std::mem::take(&mut names) {
                 let values = self.values.get(&name);
-                if let Some(own) = predefined(name) {
+                if let Some(datatype) = predefined(name) {
                     // A program may redefine MPI_REAL as another datatype.
-                    found.push(own);
-                    found.extend(values.into_iter().flatten().filter_map(|&value| predefined(value?)));
+                    datatypes.push(datatype);
+                    datatypes.extend(values.into_iter().flatten().filter_map(|&value| predefined(value?)));
                 } else {
                     names.extend(values?.iter().copied().collect::<Option<Vec<_>>>()?);
                 }
             }
         }
-        names.is_empty().then_some(found)
+        names.is_empty().then_some(datatypes)
     }
 }

@@ -53,16 +53,16 @@ pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<
 
 /// Tests whether a procedure has OpenMP directives or calls, by which it may synchronise or divide its work.
 pub(super) fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
-    let (bounds, all) = (&file.tree.units[unit], &file.directives.all.raw);
-    let own = all[all.partition_point(|directive| directive.next <= bounds.first)..].iter();
-    let mut own = own.take_while(|directive| directive.next <= bounds.last);
+    let (bounds, directives) = (&file.tree.units[unit], &file.directives.all.raw);
+    let later_directives = directives[directives.partition_point(|directive| directive.next <= bounds.first)..].iter();
+    let mut own_directives = later_directives.take_while(|directive| directive.next <= bounds.last);
     let has_library_call = |id: StatementId| {
         let text = file.tree.source.statements.get(id.index()).map(|logical| file.tree.source.text(logical));
         text.is_some_and(|text| {
             ["omp_set_", "omp_get_thread"].iter().any(|start| memchr::memmem::find(text, start.as_bytes()).is_some())
         })
     };
-    own.any(|directive| directive.api == DirectiveApi::OpenMp && directive.clause("threadprivate").is_none())
+    own_directives.any(|directive| directive.api == DirectiveApi::OpenMp && directive.clause("threadprivate").is_none())
         || file.accesses.procedures.statements(unit).iter().copied().any(has_library_call)
 }
 
@@ -93,8 +93,8 @@ pub(super) fn dummy_write<'f>(
     let index = call.reference.arguments().nth(position)?.dummy(position, names, &tree.names)?;
     let symbol = file.symbol(tree.units[id].last, name(dummies.get(index)?)?)?;
     let unit = file.accesses.unit(id);
-    let is_own = |access: &&DataAccess| access.variable.symbol == symbol && access.variable.components.is_empty();
-    let writes = unit.accesses.iter().filter(is_own).filter(|access| access.kind == AccessKind::Write);
+    let is_of_dummy = |access: &&DataAccess| access.variable.symbol == symbol && access.variable.components.is_empty();
+    let writes = unit.accesses.iter().filter(is_of_dummy).filter(|access| access.kind == AccessKind::Write);
     let access = writes.min_by_key(|access| access.guard != Condition::True)?;
     (!file.resolved.symbol(symbol).is_value).then(|| callee_write(file, unit, access, true))
 }
@@ -105,7 +105,8 @@ fn callee_write<'f>(
     access: &'f DataAccess,
     is_always_called: bool,
 ) -> CalleeWrite<'f> {
-    let is_own_read = |other: &DataAccess| other.variable == access.variable && other.kind.may_read();
+    let is_own_read =
+        |other_access: &DataAccess| other_access.variable == access.variable && other_access.kind.may_read();
     let operands = unit.within(access.statement..=access.statement);
     let is_update = operands.iter().any(is_own_read);
     CalleeWrite {
@@ -115,8 +116,10 @@ fn callee_write<'f>(
         is_update,
         is_from_static_data: !is_update
             && operands.iter().all(|operand| file.is_static(operand.variable.symbol))
-            && unit.accesses.iter().all(|other| {
-                other.variable != access.variable || !other.kind.may_write() || other.statement == access.statement
+            && unit.accesses.iter().all(|other_access| {
+                other_access.variable != access.variable
+                    || !other_access.kind.may_write()
+                    || other_access.statement == access.statement
             }),
     }
 }
@@ -135,16 +138,18 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
         let unit = file.accesses.unit(id);
         for access in unit.accesses.iter().filter(|access| is_static_write(file, unit, access)) {
             let is_unconditional = is_always_called && access.guard == Condition::True;
-            match writes.iter_mut().find(|known| known.access.variable == access.variable) {
-                Some(known) if is_unconditional && !known.is_unconditional => {
-                    *known = callee_write(file, unit, access, true)
+            match writes.iter_mut().find(|write| write.access.variable == access.variable) {
+                Some(earlier_write) if is_unconditional && !earlier_write.is_unconditional => {
+                    *earlier_write = callee_write(file, unit, access, true)
                 }
                 Some(_) => {}
                 None => writes.push(callee_write(file, unit, access, is_always_called)),
             }
         }
         for call in file.accesses.procedures.statements(id).iter().flat_map(|&statement| calls(file, statement)) {
-            if let Some(callee) = call.unit.filter(|&callee| units.iter().all(|&(known, _)| known != callee)) {
+            if let Some(callee) =
+                call.unit.filter(|&callee| units.iter().all(|&(visited_unit, _)| visited_unit != callee))
+            {
                 let is_reached = unit.points(call.statement).last().is_some_and(|point| point.guard == Condition::True);
                 units.push((callee, is_always_called && is_reached));
             }
@@ -155,13 +160,15 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
 
 fn is_static_write(file: &ParallelFile<'_>, unit: &UnitAccesses, access: &DataAccess) -> bool {
     let variable = file.resolved.symbol(access.variable.symbol);
-    let starts_at_constant = |place| {
-        let value = unit.value(place);
+    let starts_at_constant = |symbolic_variable| {
+        let value = unit.value(symbolic_variable);
         let counter = value.scope.filter(|_| value.origin == ValueOrigin::Counter).map(|id| &unit.loops[id].counter);
         counter.and_then(Option::as_ref).is_some_and(|counter| counter.first.as_constant().is_some())
     };
     let is_same_in_every_call = |subscript: &AccessSubscript| match subscript {
-        AccessSubscript::Index(index) => !any_place(index, &mut |place| !starts_at_constant(place)),
+        AccessSubscript::Index(index) => {
+            !any_place(index, &mut |symbolic_variable| !starts_at_constant(symbolic_variable))
+        }
         AccessSubscript::Range(range) => range.lower.as_ref().is_none_or(|lower| lower.as_constant().is_some()),
         AccessSubscript::Within(_) => false,
     };

@@ -73,7 +73,8 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
     let (mut findings, mut groups) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
     for AdvisedFinding { finding, advice } in advised {
         if let Some(advice) = advice {
-            let start = DirectiveEdit::new(file, &nest.constructs[advice.construct], &advice).map(|it| it.span.start);
+            let start =
+                DirectiveEdit::new(file, &nest.constructs[advice.construct], &advice).map(|edit| edit.span.start);
             let key = (advice.construct, start, finding.rule, finding.severity);
             groups.entry(key).or_default().push((findings.len(), advice));
         }
@@ -81,11 +82,16 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
     }
     for ((construct, ..), members) in groups {
         let construct = &nest.constructs[construct];
-        let all: Vec<&ClauseAdvice> = members.iter().map(|(_, advice)| advice).collect();
-        let obstacles: Vec<_> = all.iter().map(|advice| ClauseChange::new(effects, advice).obstacle()).collect();
-        let safe: Vec<_> = all.iter().zip(&obstacles).filter_map(|(&it, why)| why.is_none().then_some(it)).collect();
-        let suggestion = DirectiveEdit::new(file, construct, all[0]).map(|edit| edit.suggestion(file, &safe));
-        let help = help(file, construct, &all);
+        let group_advice: Vec<&ClauseAdvice> = members.iter().map(|(_, advice)| advice).collect();
+        let obstacles: Vec<_> =
+            group_advice.iter().map(|advice| ClauseChange::new(effects, advice).obstacle()).collect();
+        let safe: Vec<_> = group_advice
+            .iter()
+            .zip(&obstacles)
+            .filter_map(|(&advice, obstacle)| obstacle.is_none().then_some(advice))
+            .collect();
+        let suggestion = DirectiveEdit::new(file, construct, group_advice[0]).map(|edit| edit.suggestion(file, &safe));
+        let help = help(file, construct, &group_advice);
         for (&(index, _), obstacle) in members.iter().zip(obstacles) {
             let finding = &mut findings[index];
             finding.help(&help);
@@ -101,13 +107,14 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
 }
 
 fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
-    let place = if construct.directive.is_some() { "directive" } else { "DO statement" };
-    let addition = format!("add '{}' to the {place}", new_clauses(file, construct, advice));
-    let moved: Vec<&str> = advice.iter().filter(|one| is_moved(construct, one.symbol)).map(|one| &*one.name).collect();
-    match moved[..] {
+    let target = if construct.directive.is_some() { "directive" } else { "DO statement" };
+    let addition = format!("add '{}' to the {target}", new_clauses(file, construct, advice));
+    let moved_names: Vec<&str> =
+        advice.iter().filter(|advice| is_moved(construct, advice.symbol)).map(|advice| &*advice.name).collect();
+    match moved_names[..] {
         [] => addition,
         [name] => format!("remove '{name}' from its clause, and {addition}"),
-        _ => format!("remove '{}' from their clause, and {addition}", moved.join("', '")),
+        _ => format!("remove '{}' from their clause, and {addition}", moved_names.join("', '")),
     }
 }
 
@@ -116,7 +123,8 @@ fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advic
     let mut clauses = Vec::new();
     for (position, first) in advice.iter().enumerate() {
         if advice[..position].iter().all(|earlier| earlier.clause != first.clause) {
-            let names: Vec<&str> = advice.iter().filter(|it| it.clause == first.clause).map(|it| &*it.name).collect();
+            let names: Vec<&str> =
+                advice.iter().filter(|advice| advice.clause == first.clause).map(|advice| &*advice.name).collect();
             clauses.push(first.clause.text(file, construct, names.join(", ")));
         }
     }
@@ -126,7 +134,7 @@ fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advic
 /// Tests whether a variable has to leave a clause that lists it. A data clause of OpenACC stays.
 pub(super) fn is_moved(construct: &ParallelConstruct<'_>, symbol: SymbolId) -> bool {
     let is_data_clause = |list: &Clause| matches!(list.name, "copy" | "copyout" | "create" | "present");
-    construct.listed(symbol).is_some_and(|listed| !listed.list.is_some_and(is_data_clause))
+    construct.listed(symbol).is_some_and(|attribute| !attribute.list.is_some_and(is_data_clause))
 }
 
 /// A change of one part of a directive, for any number of variables.
@@ -143,7 +151,7 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
     /// the variable only through its common block or a DO CONCURRENT locality.
     fn new(file: &ParallelFile<'_>, construct: &'c ParallelConstruct<'f>, advice: &ClauseAdvice) -> Option<Self> {
         let old = match construct.listed(advice.symbol).filter(|_| is_moved(construct, advice.symbol)) {
-            Some(listed) => Some(listed.list.filter(|list| list.blocks.is_empty())?),
+            Some(attribute) => Some(attribute.list.filter(|list| list.blocks.is_empty())?),
             None => None,
         };
         let span = old.map_or(Span::new(construct.span.end, construct.span.end), |old| old.span);
@@ -162,12 +170,12 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
 
     /// Returns the old clause without the variables that leave it, or `None` if none stays.
     fn remainder(&self, file: &ParallelFile<'_>, old: &Clause, advice: &[&ClauseAdvice]) -> Option<String> {
-        let leaving = advice.iter().filter_map(|advice| self.construct.listed(advice.symbol));
-        let leaving: Vec<u32> = leaving.map(|listed| listed.span.start).collect();
-        let staying = old.items.iter().filter(|item| !leaving.contains(&item.span.start));
-        let staying: Vec<String> = staying.map(|item| file.text(item.span)).collect();
+        let removed_attributes = advice.iter().filter_map(|advice| self.construct.listed(advice.symbol));
+        let removed_starts: Vec<u32> = removed_attributes.map(|attribute| attribute.span.start).collect();
+        let remaining_items = old.items.iter().filter(|item| !removed_starts.contains(&item.span.start));
+        let remaining_items: Vec<String> = remaining_items.map(|item| file.text(item.span)).collect();
         let opening = file.text(Span::new(old.span.start, old.items.first()?.span.start));
-        (!staying.is_empty()).then(|| format!("{opening}{})", staying.join(", ")))
+        (!remaining_items.is_empty()).then(|| format!("{opening}{})", remaining_items.join(", ")))
     }
 }
 

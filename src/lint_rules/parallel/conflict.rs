@@ -95,7 +95,7 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
             let Satisfiable::Model(model) = self.solver.satisfiable(&condition) else { continue };
             let mut iterations = [first.iteration(&model), second.iteration(&model)];
             if std::ptr::eq(pair[0].access, pair[1].access) {
-                iterations.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+                iterations.sort_by(|left, right| (left.len(), left).cmp(&(right.len(), right)));
             }
             return Some(ElementConflict {
                 iterations,
@@ -112,9 +112,9 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
 fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'_>; 2]) -> bool {
     let owns = |&id: &AccessLoopId| {
         let counter = unit.loops[id].counter.as_ref().map(|counter| place_term(counter.variable));
-        first.access.subscripts.iter().zip(&second.access.subscripts).any(|(one, other)| {
-            matches!((one, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
-                && one == other
+        first.access.subscripts.iter().zip(&second.access.subscripts).any(|(left, right)| {
+            matches!((left, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
+                && left == right
         })
     };
     first.loops == second.loops && first.loops.iter().all(owns)
@@ -139,22 +139,22 @@ struct AccessInstance<'a, 'f, 't> {
 impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     fn new(
         invariance: &'a Invariance<'a, 'f, 't>,
-        of: ParallelAccess<'a>,
+        access: ParallelAccess<'a>,
         start: StatementId,
         is_twin: bool,
         is_reversed: bool,
     ) -> Option<Self> {
         let unit = invariance.nest.unit;
         let (counters, steps, ranges) = (FxHashMap::default(), Vec::new(), Vec::new());
-        let mut execution = AccessInstance { invariance, unit, of, is_twin, counters, steps, ranges };
+        let mut execution = AccessInstance { invariance, unit, of: access, is_twin, counters, steps, ranges };
         let loops: Vec<AccessLoopId> =
-            unit.chain(of.access.innermost).filter(|&id| unit.loops[id].header >= start).collect();
-        if !of.loops.iter().all(|id| loops.contains(id) && unit.loops[*id].counter.is_some()) {
+            unit.chain(access.access.innermost).filter(|&id| unit.loops[id].header >= start).collect();
+        if !access.loops.iter().all(|id| loops.contains(id) && unit.loops[*id].counter.is_some()) {
             return None;
         }
         for id in loops.into_iter().rev() {
             if let Some(counter) = &unit.loops[id].counter {
-                let is_parallel = of.loops.contains(&id);
+                let is_parallel = access.loops.contains(&id);
                 execution.add_counter(counter, is_parallel, is_parallel && is_reversed)?;
             }
         }
@@ -162,9 +162,9 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn add_counter(&mut self, counter: &LoopCounter, is_parallel: bool, is_reversed: bool) -> Option<()> {
-        let own = self.own(counter.variable);
+        let own_variable = self.own(counter.variable);
         let Some(step) = counter.step else {
-            self.counters.insert(counter.variable, place_term(own));
+            self.counters.insert(counter.variable, place_term(own_variable));
             return Some(());
         };
         let (first, limit) = (self.term(&counter.first)?, self.term(&counter.limit)?);
@@ -173,18 +173,21 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
             let mut variables = Vec::new();
             [&counter.first, &counter.limit].into_iter().for_each(|bound| places_of(bound, &mut variables));
             variables.retain(|variable| !self.counters.contains_key(variable) && self.is_varying(*variable));
-            let same = variables.into_iter().map(|it| Condition::equal(&place_term(it), &place_term(self.own(it))));
-            let same: Vec<Condition> = same.collect::<Option<_>>()?;
-            self.ranges.extend(same);
+            let equalities = variables
+                .into_iter()
+                .map(|variable| Condition::equal(&place_term(variable), &place_term(self.own(variable))));
+            let equalities: Vec<Condition> = equalities.collect::<Option<_>>()?;
+            self.ranges.extend(equalities);
         }
         let is_reversed = is_reversed && matches!(step, 1 | -1);
         let (first, limit, step) = if is_reversed { (limit, first, -step) } else { (first, limit, step) };
-        let value = first.clone().checked_add_multiple(&place_term(own), step)?;
+        let value = first.clone().checked_add_multiple(&place_term(own_variable), step)?;
         let left = difference(&limit, &value)?.checked_mul(step.signum())?;
-        self.ranges.extend([place_term(own), left].map(|term| Condition::compare(Relation::NotNegative, term)));
+        self.ranges
+            .extend([place_term(own_variable), left].map(|term| Condition::compare(Relation::NotNegative, term)));
         let length = difference(&limit, &first)?.checked_mul(step.signum())?;
         if any_place(&length, &mut |variable| !self.steps.contains(&variable)) {
-            self.ranges.push(Condition::at_most(&place_term(own), &constant(NEAR_START))?);
+            self.ranges.push(Condition::at_most(&place_term(own_variable), &constant(NEAR_START))?);
             // A length such as `min(n, 4)` cannot be large.
             if is_parallel && length.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_))) {
                 self.ranges.push(Condition::at_most(&constant(LONG_LOOP.checked_mul(step.checked_abs()?)?), &length)?);
@@ -192,10 +195,10 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         }
         // A limit that each iteration computes may be the size of a block, so at most two iterations are assumed.
         if !is_parallel && self.has_varying_value(&limit) {
-            self.ranges.push(Condition::at_most(&place_term(own), &constant(1))?);
+            self.ranges.push(Condition::at_most(&place_term(own_variable), &constant(1))?);
         }
         if self.is_extensible(&first, &limit) {
-            self.steps.push(own);
+            self.steps.push(own_variable);
         }
         self.counters.insert(counter.variable, value);
         Some(())
@@ -225,8 +228,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn value(&self, variable: SymbolicVariable) -> Option<Term> {
-        let other = || place_term(self.invariance.representative(variable).unwrap_or(self.own(variable)));
-        Some(self.counters.get(&variable).cloned().unwrap_or_else(other))
+        let fallback = || place_term(self.invariance.representative(variable).unwrap_or(self.own(variable)));
+        Some(self.counters.get(&variable).cloned().unwrap_or_else(fallback))
     }
 
     fn term(&self, term: &Term) -> Option<Term> {
@@ -251,9 +254,9 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     fn is_selective(&self) -> bool {
         let is_equality = |test: &Condition| match test {
             Condition::Compare(Relation::Zero, term) => {
-                let differs = |variable| self.is_varying(variable) || self.counters.contains_key(&variable);
+                let is_changing = |variable| self.is_varying(variable) || self.counters.contains_key(&variable);
                 // A comparison with a constant tests for a category, such as a type of surface.
-                term.atoms().count() > 1 && any_place(term, &mut { differs })
+                term.atoms().count() > 1 && any_place(term, &mut { is_changing })
             }
             Condition::Logical(variable, true) => {
                 self.is_varying(*variable) && self.unit.value(*variable).text.contains("==")
@@ -304,23 +307,28 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
 /// Returns the condition that two executions access the same element, or `None` if it depends on anything other than
 /// the iteration counts of the loops.
 fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, '_, '_>) -> Option<Condition> {
-    let is_decided = |one: &Option<Term>, other: &Option<Term>| match (one, other) {
-        (Some(one), Some(other)) => difference(one, other).is_some_and(|distance| {
+    let is_decided = |left: &Option<Term>, right: &Option<Term>| match (left, right) {
+        (Some(left), Some(right)) => difference(left, right).is_some_and(|distance| {
             !any_place(&distance, &mut |variable| !first.steps.contains(&variable) && !second.steps.contains(&variable))
         }),
-        (one, other) => one.is_none() && other.is_none(),
+        (left, right) => left.is_none() && right.is_none(),
     };
     let (left, right) = (&first.of.access.subscripts, &second.of.access.subscripts);
     let mut parts = Vec::new();
-    for (one, other) in left.iter().zip(right) {
-        let (one, other) = (first.bounds(one)?, second.bounds(other)?);
-        if one == [None, None] || other == [None, None] {
+    for (first_subscript, second_subscript) in left.iter().zip(right) {
+        let (first_bounds, second_bounds) = (first.bounds(first_subscript)?, second.bounds(second_subscript)?);
+        if first_bounds == [None, None] || second_bounds == [None, None] {
             continue;
         }
-        if !is_decided(&one[0], &other[0]) && !is_decided(&one[1], &other[1]) {
+        if !is_decided(&first_bounds[0], &second_bounds[0]) && !is_decided(&first_bounds[1], &second_bounds[1]) {
             return None;
         }
-        for (lower, upper) in [(&one[0], &other[1]), (&other[0], &one[1]), (&one[0], &one[1]), (&other[0], &other[1])] {
+        for (lower, upper) in [
+            (&first_bounds[0], &second_bounds[1]),
+            (&second_bounds[0], &first_bounds[1]),
+            (&first_bounds[0], &first_bounds[1]),
+            (&second_bounds[0], &second_bounds[1]),
+        ] {
             if let (Some(lower), Some(upper)) = (lower, upper) {
                 parts.push(Condition::at_most(lower, upper)?);
             }
@@ -336,20 +344,20 @@ fn order(
     concurrency: Concurrency,
 ) -> Option<Condition> {
     let mut pairs = first.counter_values().zip(second.counter_values());
-    let steps = |one: &LoopCounter, other: &LoopCounter| {
-        difference(&place_term(second.own(other.variable)), &place_term(first.own(one.variable)))
+    let steps = |first_counter: &LoopCounter, second_counter: &LoopCounter| {
+        difference(&place_term(second.own(second_counter.variable)), &place_term(first.own(first_counter.variable)))
     };
     match concurrency {
         Concurrency::Any => Some(Condition::True),
         Concurrency::Different => {
             let is_one_loop = first.of.loops == second.of.loops;
-            let distances =
-                pairs.map(|(one, other)| if is_one_loop { difference(one.1, other.1) } else { steps(one.0, other.0) });
+            let distances = pairs
+                .map(|(left, right)| if is_one_loop { difference(left.1, right.1) } else { steps(left.0, right.0) });
             let tests = distances.map(|distance| Some(Condition::compare(Relation::NotZero, distance?)));
             Some(Condition::any(tests.collect::<Option<Vec<_>>>()?))
         }
         Concurrency::Later(safe_length) => {
-            let distance = pairs.next().and_then(|(one, other)| steps(one.0, other.0))?;
+            let distance = pairs.next().and_then(|(left, right)| steps(left.0, right.0))?;
             let is_near =
                 safe_length.map_or(Some(Condition::True), |length| Condition::less(&distance, &constant(length)))?;
             Some(Condition::all([Condition::less(&constant(0), &distance)?, is_near]))

@@ -38,35 +38,37 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
     /// Tests whether each iteration or thread sets every element before it uses that element. If the copies are
     /// initialised, a use is also harmless where no iteration changes the variable.
     pub(super) fn sets_before_use(&mut self, is_initialised: bool) -> bool {
-        let inside = self.inside();
+        let accesses = self.inside();
         let premise = if is_initialised {
             let invariance = Invariance::new(self.effects, self.index);
-            let changes = inside.iter().filter(|access| access.kind.may_change());
+            let changes = accesses.iter().filter(|access| access.kind.may_change());
             Condition::any(changes.map(|change| invariance.invariant_part(&change.guard)).collect::<Vec<_>>())
         } else {
             Condition::True
         };
-        (0..inside.len()).all(|at| !self.is_use(inside[at]) || self.is_covered(inside[at], &inside[..at], &premise))
+        (0..accesses.len()).all(|position| {
+            !self.is_use(accesses[position]) || self.is_covered(accesses[position], &accesses[..position], &premise)
+        })
     }
 
     /// Tests whether every iteration of a loop construct sets the whole variable.
     pub(super) fn is_set_by_every_iteration(&mut self) -> bool {
-        let inside = self.inside();
-        let (Some(&id), Some(&first)) = (self.construct.loops.last(), inside.first()) else { return false };
+        let accesses = self.inside();
+        let (Some(&id), Some(&first)) = (self.construct.loops.last(), accesses.first()) else { return false };
         let (innermost, body) = (Some(id), &self.nest.unit.loops[id]);
         let subscripts = vec![AccessSubscript::Range(SymbolicRange::default()); first.subscripts.len()];
         let at_end =
             DataAccess { statement: body.last, subscripts, innermost, guard: body.guard.clone(), ..first.clone() };
-        self.is_covered(&at_end, &inside, &Condition::True)
+        self.is_covered(&at_end, &accesses, &Condition::True)
     }
 
     /// Tests whether anything may use the value that the variable has at the end of the construct.
     pub(super) fn may_be_used_afterwards(&mut self) -> bool {
         let (nest, file, variable) = (self.nest, self.nest.file, self.variable);
         let (statements, bounds) = (&self.construct.statements, &file.tree.units[nest.id]);
-        let around = nest.unit.points(statements.start).first().and_then(|point| point.innermost);
+        let enclosing_loop = nest.unit.points(statements.start).first().and_then(|point| point.innermost);
         let first_reachable =
-            nest.unit.chain(around).last().map_or(statements.end - 1, |id| nest.unit.loops[id].header);
+            nest.unit.chain(enclosing_loop).last().map_or(statements.end - 1, |id| nest.unit.loops[id].header);
         if !file.accesses.procedures.is_local(nest.id, variable)
             || variable.is_dummy
             || variable.is_result
@@ -84,26 +86,27 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
             };
             access.variable.symbol == self.symbol && !nest.chain(nest.innermost(access.statement)).any(has_copy)
         };
-        let outside = nest.unit.accesses.iter().filter(|access| !statements.contains(&access.statement));
+        let outside_accesses = nest.unit.accesses.iter().filter(|access| !statements.contains(&access.statement));
         let (before, after): (Vec<_>, Vec<_>) =
-            outside.filter(is_original).partition(|access| access.statement < statements.start);
+            outside_accesses.filter(is_original).partition(|access| access.statement < statements.start);
         let is_repeated = variable.is_saved || nest.unit.cycle_around(statements.start).is_some();
-        let is_exposed_before = (0..before.len()).any(|at| {
+        let is_exposed_before = (0..before.len()).any(|position| {
             // The write must be executed again between the construct and the use.
-            let common = nest.unit.common_loop(before[at].innermost, around);
-            let first = before[..at].partition_point(|write| !nest.unit.is_inside(write.innermost, common));
-            self.is_use(before[at])
+            let common = nest.unit.common_loop(before[position].innermost, enclosing_loop);
+            let first = before[..position].partition_point(|write| !nest.unit.is_inside(write.innermost, common));
+            self.is_use(before[position])
                 && (is_repeated || common.is_some())
-                && !self.is_covered(before[at], &before[first..at], &Condition::True)
+                && !self.is_covered(before[position], &before[first..position], &Condition::True)
         });
         is_exposed_before
-            || (0..after.len())
-                .any(|at| self.is_use(after[at]) && !self.is_covered(after[at], &after[..at], &Condition::True))
+            || (0..after.len()).any(|position| {
+                self.is_use(after[position]) && !self.is_covered(after[position], &after[..position], &Condition::True)
+            })
     }
 
     fn inside(&self) -> Vec<&'f DataAccess> {
-        let all = self.nest.accesses_in(&self.construct.statements).iter();
-        all.filter(|access| access.variable.symbol == self.symbol).collect()
+        let accesses = self.nest.accesses_in(&self.construct.statements).iter();
+        accesses.filter(|access| access.variable.symbol == self.symbol).collect()
     }
 
     /// Tests whether an access certainly gives a value to the elements that it names. A copy of a pointer is a new
@@ -128,29 +131,29 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         if self.variable.is_pointer { !self.is_definition(access) } else { access.kind.may_read() }
     }
 
-    /// Tests whether the `earlier` accesses set every element that `used` may access, provided that `premise` holds.
-    fn is_covered(&mut self, used: &DataAccess, earlier: &[&DataAccess], premise: &Condition) -> bool {
+    /// Tests whether the `earlier` accesses set every element that `usage` may access, provided that `premise` holds.
+    fn is_covered(&mut self, usage: &DataAccess, earlier: &[&DataAccess], premise: &Condition) -> bool {
         let unit = self.nest.unit;
-        if limits::exceeds!(earlier.len(), MAX_ACCESSES) || unit.cycle_around(used.statement).is_some() {
+        if limits::exceeds!(earlier.len(), MAX_ACCESSES) || unit.cycle_around(usage.statement).is_some() {
             return false;
         }
         let definitions = earlier.iter().filter(|access| self.is_definition(access));
         let covered =
-            Condition::any(definitions.filter_map(|write| self.sets_element(write, used)).collect::<Vec<_>>());
-        let ranges = used.subscripts.iter().map(|subscript| match subscript {
+            Condition::any(definitions.filter_map(|write| self.sets_element(write, usage)).collect::<Vec<_>>());
+        let ranges = usage.subscripts.iter().map(|subscript| match subscript {
             AccessSubscript::Index(index) => SymbolicRange { lower: Some(index.clone()), upper: Some(index.clone()) },
             AccessSubscript::Range(range) | AccessSubscript::Within(range) => range.clone(),
         });
         let is_accessed = self.has_element(&ranges.collect::<Vec<_>>());
         let is_in_bounds = unit.bounds.get(&self.symbol).and_then(|bounds| self.has_element(bounds));
-        let conditions = [premise.clone(), unit.domain(used), covered.not()].into_iter();
+        let conditions = [premise.clone(), unit.domain(usage), covered.not()].into_iter();
         self.solver.is_impossible(&conditions.chain(is_accessed).chain(is_in_bounds).collect::<Vec<_>>())
     }
 
-    /// Returns the condition under which a write has certainly set the element in question when `used` is reached.
-    fn sets_element(&self, write: &DataAccess, used: &DataAccess) -> Option<Condition> {
+    /// Returns the condition under which a write has certainly set the element in question when `usage` is reached.
+    fn sets_element(&self, write: &DataAccess, usage: &DataAccess) -> Option<Condition> {
         let unit = self.nest.unit;
-        let common = unit.common_loop(write.innermost, used.innermost);
+        let common = unit.common_loop(write.innermost, usage.innermost);
         if write.guard.any_place(&mut |variable| !unit.is_fixed_in(variable, common)) {
             return None;
         }

@@ -128,7 +128,7 @@ impl SectionBound<'_> {
                 continue;
             }
             let hull = unit.hull(access.subscripts.get(self.dimension)?, outer);
-            let Some(extreme) = self.side(&hull).filter(|extreme| self.is_beyond(extreme, value)) else { continue };
+            let Some(extreme_index) = self.side(&hull).filter(|index| self.is_beyond(index, value)) else { continue };
             if !self.is_reached(nest, unit, access, value) {
                 continue;
             }
@@ -138,8 +138,8 @@ impl SectionBound<'_> {
             let mut finding = self.finding(nest, message);
             finding.lower(ParallelReason::MayBePresent);
             finding.blame(file.location(self.expression.span), format!("dimension {} ends here", self.dimension + 1));
-            finding.cite(file.location(access.span), format!("accesses index {}", unit.term_text(extreme)));
-            finding.help(format!("extend the section to '{}'", unit.term_text(extreme)));
+            finding.cite(file.location(access.span), format!("accesses index {}", unit.term_text(extreme_index)));
+            finding.help(format!("extend the section to '{}'", unit.term_text(extreme_index)));
             return Some(finding);
         }
         None
@@ -150,12 +150,17 @@ impl SectionBound<'_> {
     fn is_mapped_elsewhere(&self, nest: &ConstructNest<'_, '_>) -> bool {
         let (file, construct) = (nest.file, &nest.constructs[self.construct]);
         let name = file.resolved.symbol(self.symbol).name;
-        let around = nest.chain(Some(self.construct)).filter_map(|index| nest.constructs[index].directive);
-        let before =
-            nest.directives_in(&(file.tree.units[nest.id].first..construct.statements.start)).map(|(_, one)| one);
-        let lasting =
+        let enclosing_directives =
+            nest.chain(Some(self.construct)).filter_map(|index| nest.constructs[index].directive);
+        let before = nest
+            .directives_in(&(file.tree.units[nest.id].first..construct.statements.start))
+            .map(|(_, directive)| directive);
+        let persistent_directives =
             before.filter(|directive| directive.name().ends_with("enter data") || directive.name() == "declare");
-        let mut items = around.chain(lasting).flat_map(|directive| &directive.clauses).flat_map(Clause::references);
+        let mut items = enclosing_directives
+            .chain(persistent_directives)
+            .flat_map(|directive| &directive.clauses)
+            .flat_map(Clause::references);
         items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.item.start)
     }
 
@@ -166,7 +171,7 @@ impl SectionBound<'_> {
             AccessSubscript::Range(range) => self.side(range),
             AccessSubscript::Within(_) => None,
         };
-        let beyond =
+        let out_of_bounds =
             index.and_then(
                 |index| if self.is_upper { Condition::less(bound, index) } else { Condition::less(index, bound) },
             );
@@ -174,9 +179,10 @@ impl SectionBound<'_> {
             |variable| unit.value(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None);
         let has_unit_steps = unit
             .chain(access.innermost)
-            .all(|id| unit.loops[id].counter.as_ref().is_none_or(|one| matches!(one.step, Some(1 | -1))));
+            .all(|id| unit.loops[id].counter.as_ref().is_none_or(|counter| matches!(counter.step, Some(1 | -1))));
         has_unit_steps
             && !access.guard.any_place(&mut { is_data })
-            && beyond.is_some_and(|beyond| nest.file.solver().is_possible(&[unit.domain(access), beyond]))
+            && out_of_bounds
+                .is_some_and(|out_of_bounds| nest.file.solver().is_possible(&[unit.domain(access), out_of_bounds]))
     }
 }

@@ -79,9 +79,9 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         effects
     }
 
-    /// Records the effect of a call on the locks. `held` has the statements that acquired the locks
+    /// Records the effect of a call on the locks. `held_locks` has the statements that acquired the locks
     /// that are still set.
-    fn add_lock_effect(&mut self, call: &RegionCall<'_>, held: &mut Vec<StatementId>) {
+    fn add_lock_effect(&mut self, call: &RegionCall<'_>, held_locks: &mut Vec<StatementId>) {
         let (file, statement) = (self.nest.file, call.statement);
         let caller = CallingFile { view: file.view, procedures: &file.accesses.procedures };
         // The body of an external procedure in another file is not available. In a file that has locks, two such calls
@@ -91,12 +91,12 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
             let has_locks = LOCK_NAMES.iter().any(|name| file.tree.names.get(name).is_some());
             has_locks && call.unit.is_none() && !call.name.starts_with("omp_") && call.symbol.is_some_and(is_external)
         };
-        let guess = if held.is_empty() { LockEffect::Acquires } else { LockEffect::Releases };
+        let guess = if held_locks.is_empty() { LockEffect::Acquires } else { LockEffect::Releases };
         match file.locks.of_call(caller, statement, call.reference).or_else(|| may_be_wrapper().then_some(guess)) {
-            Some(LockEffect::Acquires) => held.push(statement),
+            Some(LockEffect::Acquires) => held_locks.push(statement),
             Some(LockEffect::Releases) => {
                 // A lock may be released on several paths.
-                let start = held.pop().or(self.locked.last().map(|last| last.start));
+                let start = held_locks.pop().or(self.locked.last().map(|last| last.start));
                 self.locked.extend(start.map(|start| start..statement));
             }
             None => {}
@@ -131,14 +131,14 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
         for access in self.nest.unit.within(statement..=statement) {
             let variable = resolved.symbol(access.variable.symbol);
-            let is_plain = matches!(variable.kind, SymbolKind::Variable)
+            let is_ordinary_variable = matches!(variable.kind, SymbolKind::Variable)
                 && !(variable.is_doubtful || variable.is_volatile || variable.equivalenced);
-            if !is_plain || unclear.contains(&access.span.start) {
+            if !is_ordinary_variable || unclear.contains(&access.span.start) {
                 continue;
             }
-            let certain =
+            let certain_access =
                 if access.is_by_callee { self.by_callee(access, calls) } else { direct(access, kind.executed()) };
-            self.accesses.extend(certain);
+            self.accesses.extend(certain_access);
         }
     }
 
@@ -182,19 +182,19 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         let region = nest.accesses_in(&nest.constructs[outermost].statements);
         nest.unit.within(call.statement..=call.statement).iter().any(|argument| {
             let symbol = argument.variable.symbol;
-            let is_changed = |other: &DataAccess| {
-                other.variable.symbol == symbol
-                    && (other.kind == AccessKind::Write
-                        || other.kind.may_write() && !nest.is_shared(symbol, other.statement, outermost))
+            let is_changed = |access: &DataAccess| {
+                access.variable.symbol == symbol
+                    && (access.kind == AccessKind::Write
+                        || access.kind.may_write() && !nest.is_shared(symbol, access.statement, outermost))
             };
             !nest.file.resolved.symbol(symbol).type_.is_some_and(|type_| type_.base.is_data())
                 && region.iter().any(is_changed)
         })
     }
 
-    fn add_static_writes(&mut self, call: &RegionCall<'_>, known: &mut FxHashMap<UnitId, Vec<CalleeWrite<'f>>>) {
+    fn add_static_writes(&mut self, call: &RegionCall<'_>, cache: &mut FxHashMap<UnitId, Vec<CalleeWrite<'f>>>) {
         let (Some(unit), Some(point)) = (call.unit, self.nest.unit.points(call.statement).last()) else { return };
-        for &write in known.entry(unit).or_insert_with(|| callees::static_writes(self.nest.file, unit)).iter() {
+        for &write in cache.entry(unit).or_insert_with(|| callees::static_writes(self.nest.file, unit)).iter() {
             let data = DataAccess {
                 statement: call.statement,
                 span: call.reference.parts.last().map_or(Span::default(), |last| last.name.span),

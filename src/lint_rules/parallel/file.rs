@@ -80,12 +80,13 @@ impl<'t> ParallelFile<'t> {
 
     /// Tests whether a preprocessor branch that may be inactive mentions a word within a span. In fypp input, whose
     /// branches are all read, this applies to all text.
-    pub(super) fn is_in_inactive_text(&self, word: &str, within: Span) -> bool {
+    pub(super) fn is_in_inactive_text(&self, word: &str, search_span: Span) -> bool {
         let source = &self.tree.source;
-        let branches = source.inactive.iter().copied().filter(|span| (within.start..within.end).contains(&span.start));
-        let texts = branches.chain(source.is_fypp.then_some(within)).map(|span| source.texts.bytes(span));
+        let branches =
+            source.inactive.iter().copied().filter(|span| (search_span.start..search_span.end).contains(&span.start));
+        let texts = branches.chain(source.is_fypp.then_some(search_span)).map(|span| source.texts.bytes(span));
         let mut words = texts.flat_map(camfort_source::words);
-        words.any(|other| other.eq_ignore_ascii_case(word.as_bytes()))
+        words.any(|candidate| candidate.eq_ignore_ascii_case(word.as_bytes()))
     }
 
     /// Returns the name of a variable with its components, in the letter case of the source where that is possible.
@@ -93,8 +94,8 @@ impl<'t> ParallelFile<'t> {
         let ArrayKey { symbol, components } = &access.variable;
         let parts = [self.resolved.symbol(*symbol).name].into_iter().chain(components.iter().copied());
         let name = parts.map(|part| self.tree.names.text(part)).collect::<Vec<_>>().join("%");
-        let written = self.text(access.span);
-        written.get(..name.len()).filter(|start| start.eq_ignore_ascii_case(&name)).map_or(name, str::to_owned)
+        let source_text = self.text(access.span);
+        source_text.get(..name.len()).filter(|start| start.eq_ignore_ascii_case(&name)).map_or(name, str::to_owned)
     }
 
     /// Returns the source text under a span.

@@ -38,12 +38,14 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
             let is_shared = || has_explicit_sharing && nest.is_shared(access.variable.symbol, access.statement, index);
             access.kind.may_change() && !(access.is_by_callee && is_shared())
         });
-        let certain = effects.within(&construct.statements).iter().filter(|access| access.is_write());
+        let certain_writes = effects.within(&construct.statements).iter().filter(|access| access.is_write());
         let mut changed: FxHashMap<SymbolId, Vec<Vec<Name>>> = FxHashMap::default();
-        for ArrayKey { symbol, components } in possible.chain(certain.map(|one| &one.data)).map(|one| &one.variable) {
-            let known = changed.entry(*symbol).or_default();
-            if !known.contains(components) {
-                known.push(components.clone());
+        for ArrayKey { symbol, components } in
+            possible.chain(certain_writes.map(|write| &write.data)).map(|access| &access.variable)
+        {
+            let component_paths = changed.entry(*symbol).or_default();
+            if !component_paths.contains(components) {
+                component_paths.push(components.clone());
             }
         }
         let entry = nest.unit.points(construct.statements.start).first();
@@ -54,7 +56,7 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     /// Tests whether a variable may have different values for different threads or iterations.
     pub(super) fn is_changed(&self, variable: &ArrayKey) -> bool {
         let overlaps =
-            |components: &Vec<Name>| components.iter().zip(&variable.components).all(|(one, other)| one == other);
+            |components: &Vec<Name>| components.iter().zip(&variable.components).all(|(left, right)| left == right);
         match self.nest.file.resolved.symbol(variable.symbol).kind {
             SymbolKind::Parameter(_) => false,
             SymbolKind::Variable => {

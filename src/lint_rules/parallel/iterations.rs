@@ -107,7 +107,7 @@ impl LoopKind {
     /// compiler decides.
     fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopKind> {
         let construct = &nest.constructs[index];
-        let own = LoopKind {
+        let default_kind = LoopKind {
             binding: index,
             sharing: ImplicitSharing::Private,
             concurrency: Concurrency::Different,
@@ -115,7 +115,7 @@ impl LoopKind {
         };
         let has_any = |names: &[&str]| names.iter().any(|name| construct.clause(name).is_some());
         match nest.api {
-            None => Some(own),
+            None => Some(default_kind),
             Some(DirectiveApi::OpenAcc) => {
                 let compute = nest.enclosing(Some(index), &[Parallel, Kernels, Serial]);
                 let is_asserted = match compute.map(|compute| &nest.constructs[compute]) {
@@ -126,9 +126,9 @@ impl LoopKind {
                 let binding = compute.filter(|_| is_outermost).unwrap_or(index);
                 let sharing =
                     if compute.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
-                let is_serial =
-                    has_any(&["seq", "auto"]) || compute.is_some_and(|it| is_serial_on_device(nest, it, index));
-                (is_asserted && !is_serial).then_some(LoopKind { binding, sharing, ..own })
+                let is_serial = has_any(&["seq", "auto"])
+                    || compute.is_some_and(|compute| is_serial_on_device(nest, compute, index));
+                (is_asserted && !is_serial).then_some(LoopKind { binding, sharing, ..default_kind })
             }
             Some(DirectiveApi::OpenMp) if construct.has(&[Do, Loop, Distribute, Taskloop]) => {
                 let leaves: &[_] = if construct.has(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
@@ -145,7 +145,7 @@ impl LoopKind {
                     || has_any(&["bind"])
                     || is_task && is_switched_off(nest, index, Taskloop)
                     || team.is_some_and(|team| has_one_thread(nest, team));
-                (!is_sequential).then_some(LoopKind { binding, sharing, is_across_teams, ..own })
+                (!is_sequential).then_some(LoopKind { binding, sharing, is_across_teams, ..default_kind })
             }
             Some(DirectiveApi::OpenMp) => {
                 let safe_length = match construct.clause("safelen") {
@@ -154,7 +154,7 @@ impl LoopKind {
                 };
                 let (sharing, concurrency) = (ImplicitSharing::PrivateScalars, Concurrency::Later(safe_length));
                 (construct.has(&[Simd]) && construct.loops.len() == 1 && !is_switched_off(nest, index, Simd))
-                    .then_some(LoopKind { sharing, concurrency, ..own })
+                    .then_some(LoopKind { sharing, concurrency, ..default_kind })
             }
         }
     }
@@ -247,18 +247,19 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
     ) -> Option<Finding> {
         let write = accesses[position];
         let mut worst: Option<(Option<ParallelReason>, &CertainAccess<'f>, ElementConflict)> = None;
-        for (other_position, &other) in accesses.iter().enumerate().filter(|&(other, _)| other != position) {
+        for (other_position, &other_access) in accesses.iter().enumerate().filter(|&(index, _)| index != position) {
             let is_own_value = || {
                 let mut before = accesses[..other_position].iter();
-                other.is_write()
-                    || before.any(|earlier| earlier.is_write() && earlier.data.subscripts == other.data.subscripts)
+                other_access.is_write()
+                    || before
+                        .any(|earlier| earlier.is_write() && earlier.data.subscripts == other_access.data.subscripts)
             };
-            if self.is_protected(write) && self.is_protected(other) || is_implicitly_private && is_own_value() {
+            if self.is_protected(write) && self.is_protected(other_access) || is_implicitly_private && is_own_value() {
                 continue;
             }
             // SIMD keeps the order of statements, so only a dependence from a later to an earlier access is broken.
             let is_swapped = self.kind.concurrency != Concurrency::Different && position < other_position;
-            let (first, second) = if is_swapped { (other, write) } else { (write, other) };
+            let (first, second) = if is_swapped { (other_access, write) } else { (write, other_access) };
             let Some(mut conflict) = self.find(&first.data, &second.data, self.kind.concurrency) else { continue };
             if is_swapped {
                 conflict.iterations.reverse();
@@ -268,41 +269,44 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
                 (conflict.is_data_dependent, ParallelReason::DataCondition),
                 (write.data.is_masked, ParallelReason::MaskedWrite),
                 (self.is_protected(write), ParallelReason::ProtectedWrite),
-                (write.data.is_by_callee || other.data.is_by_callee, ParallelReason::AccessInCallee),
-                (other.is_write(), ParallelReason::TwoWrites),
-                (other.data.is_masked, ParallelReason::MaskedRead),
+                (write.data.is_by_callee || other_access.data.is_by_callee, ParallelReason::AccessInCallee),
+                (other_access.is_write(), ParallelReason::TwoWrites),
+                (other_access.data.is_masked, ParallelReason::MaskedRead),
             ]);
-            if worst.as_ref().is_none_or(|(known, ..)| severity_limit(known.as_ref()) < severity_limit(reason.as_ref()))
-            {
-                worst = Some((reason, other, conflict));
+            if worst.as_ref().is_none_or(|(worst_reason, ..)| {
+                severity_limit(worst_reason.as_ref()) < severity_limit(reason.as_ref())
+            }) {
+                worst = Some((reason, other_access, conflict));
             }
         }
-        worst.map(|(reason, other, conflict)| self.dependence_finding(reason, write, other, &conflict))
+        worst.map(|(reason, other_access, conflict)| self.dependence_finding(reason, write, other_access, &conflict))
     }
 
     fn dependence_finding(
         &self,
         reason: Option<ParallelReason>,
         write: &CertainAccess<'_>,
-        other: &CertainAccess<'_>,
+        other_access: &CertainAccess<'_>,
         conflict: &ElementConflict,
     ) -> Finding {
         let file = self.effects.nest.file;
-        let (name, verb) = (file.name(&write.data), if other.is_write() { "writes" } else { "reads" });
+        let (name, verb) = (file.name(&write.data), if other_access.is_write() { "writes" } else { "reads" });
         let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
         let message = format!("One parallel iteration writes {part}'{name}' that another iteration {verb}");
         let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, reason, (write.data.statement, &name), message);
         let [writer, accessor] =
             conflict.iterations.each_ref().map(|text| format!("iteration {text}").trim_end().to_owned());
-        finding.blame(file.location(other.data.span), format!("{accessor} {verb} it"));
+        finding.blame(file.location(other_access.data.span), format!("{accessor} {verb} it"));
         finding.cite(file.location(write.data.span), format!("{writer} writes it"));
         finding.cite(file.location(self.construct.span), "the iterations may run in any order");
-        let offset = |(one, other): (&AccessSubscript, &AccessSubscript)| match (one, other) {
-            (AccessSubscript::Index(one), AccessSubscript::Index(other)) => Some(other.distance_from(one)?.to_string()),
-            _ => (one == other).then(|| "0".to_owned()),
+        let offset = |(left, right): (&AccessSubscript, &AccessSubscript)| match (left, right) {
+            (AccessSubscript::Index(left), AccessSubscript::Index(right)) => {
+                Some(right.distance_from(left)?.to_string())
+            }
+            _ => (left == right).then(|| "0".to_owned()),
         };
         let offsets: Option<Vec<String>> =
-            write.data.subscripts.iter().zip(&other.data.subscripts).map(offset).collect();
+            write.data.subscripts.iter().zip(&other_access.data.subscripts).map(offset).collect();
         if let Some(offsets) = offsets.filter(|offsets| offsets.iter().any(|offset| offset != "0")) {
             finding.remark(format!(
                 "The loop {verb} '{name}' at offset ({}) from the element that it writes",

@@ -52,8 +52,8 @@ impl LockEffects {
             ProcedureLocation::Here(unit) => (file.view.path().to_path_buf(), file.procedures.tree.unit_path(unit)),
             ProcedureLocation::OtherFile { file, module, name } => (file.to_path_buf(), format!("{}::{name}", module?)),
         };
-        if let Some(&known) = self.0.borrow().get(&key) {
-            return known;
+        if let Some(&cached_effect) = self.0.borrow().get(&key) {
+            return cached_effect;
         }
         // A recursive call has no effect.
         self.0.borrow_mut().insert(key.clone(), None);
@@ -81,14 +81,14 @@ impl LockEffects {
             });
         }
         effects.dedup();
-        if let [only] = effects[..] { Some(only) } else { None }
+        if let [effect] = effects[..] { Some(effect) } else { None }
     }
 }
 
 /// Tests whether a file has a word that may name a lock or a lock routine. Other files need not be parsed.
 fn mentions_lock(view: &FileView<'_>) -> bool {
     let text = view.bytes().to_ascii_lowercase();
-    memchr::memmem::find_iter(&text, b"lock").any(|at| !matches!(text[..at].last(), Some(b'b' | b'c')))
+    memchr::memmem::find_iter(&text, b"lock").any(|offset| !matches!(text[..offset].last(), Some(b'b' | b'c')))
 }
 
 /// Returns the known procedures that a reference may call: by name, through a generic name, or through a binding.

@@ -26,7 +26,7 @@ pub(super) fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
 }
 
 fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &DirectiveFault) -> Finding {
-    let (noun, word, known) = match fault {
+    let (noun, word, valid_names) = match fault {
         DirectiveFault::UnknownName(word) => {
             ("directive", word, directive_names(directive.api).iter().map(|leaf| leaf.name()).collect())
         }
@@ -48,7 +48,8 @@ fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &D
         finding.blame(file.location(*span), "not a clause of the standard");
     }
     finding.concerns(word);
-    if let Some(similar) = known.into_iter().find(|known| known.len() > 4 && strsim::osa_distance(known, word) == 1) {
+    if let Some(similar) = valid_names.into_iter().find(|name| name.len() > 4 && strsim::osa_distance(name, word) == 1)
+    {
         finding.lower(ParallelReason::Misspelling);
         finding.help(format!("write '{similar}'"));
     } else {

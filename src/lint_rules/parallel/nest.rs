@@ -77,7 +77,7 @@ impl<'f> ParallelConstruct<'f> {
 
     fn list(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, list: Option<&'f Clause>) {
         let Some(symbol) = file.symbol(self.statements.start, name) else { return };
-        if self.listed(symbol).is_none_or(|other| other.sharing < sharing) {
+        if self.listed(symbol).is_none_or(|existing_clause| existing_clause.sharing < sharing) {
             self.listed.insert(symbol, SharingClause { sharing, span: name.span, list });
         }
     }
@@ -102,15 +102,15 @@ impl<'f, 't> ConstructNest<'f, 't> {
         let regions = before(tree.units[id].first)..before(tree.units[id].last + 1);
         let mut nests = Vec::new();
         for api in DirectiveApi::ALL {
-            let own = regions.clone().filter(|&index| {
+            let own_regions = regions.clone().filter(|&index| {
                 let region = &directives.regions[index];
                 directives.all[region.directive].api == api && tree.unit_of[region.statements.start] == Some(id)
             });
-            let own: Vec<usize> = own.collect();
-            if !own.is_empty() {
+            let own_regions: Vec<usize> = own_regions.collect();
+            if !own_regions.is_empty() {
                 let mut nest = ConstructNest::empty(file, id, Some(api));
-                for region in own.iter().map(|&index| &directives.regions[index]) {
-                    nest.add_region(region, region.parent.and_then(|parent| own.binary_search(&parent).ok()));
+                for region in own_regions.iter().map(|&index| &directives.regions[index]) {
+                    nest.add_region(region, region.parent.and_then(|parent| own_regions.binary_search(&parent).ok()));
                 }
                 nests.push(nest);
             }
@@ -119,7 +119,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         for &statement in file.accesses.procedures.statements(id) {
             // The clauses of a directive on the loop take the place of its locality.
             let has_directive =
-                || directives.regions[regions.clone()].iter().any(|one| one.statements.start == statement);
+                || directives.regions[regions.clone()].iter().any(|region| region.statements.start == statement);
             if let Some(header) = concurrent_header(&tree.statements[statement].kind).filter(|_| !has_directive()) {
                 concurrent
                     .get_or_insert_with(|| ConstructNest::empty(file, id, None))
@@ -146,7 +146,9 @@ impl<'f, 't> ConstructNest<'f, 't> {
             let localities = header.filter(|_| self.api.is_some()).into_iter().flat_map(|header| &header.locality);
             let locals =
                 localities.filter(|locality| self.file.tree.names.text(locality.keyword.name).starts_with("local"));
-            counters.extend(locals.flat_map(|one| &one.names).filter_map(|&name| self.file.symbol(inner.header, name)));
+            counters.extend(
+                locals.flat_map(|locality| &locality.names).filter_map(|&name| self.file.symbol(inner.header, name)),
+            );
         }
         ParallelConstruct {
             directive: None,
@@ -164,11 +166,11 @@ impl<'f, 't> ConstructNest<'f, 't> {
     }
 
     fn add_region(&mut self, region: &DirectiveRegion, parent: Option<usize>) {
-        let (file, all) = (self.file, &self.file.directives.all);
-        let directive = &all[region.directive];
+        let (file, directives) = (self.file, &self.file.directives.all);
+        let directive = &directives[region.directive];
         let mut construct = self.construct(region.statements.clone(), directive.span, parent);
         construct.directive = Some(directive);
-        construct.end = region.end.map(|end| &all[end]);
+        construct.end = region.end.map(|end| &directives[end]);
         construct.directives = region.directive..region.end.unwrap_or(region.directive);
         construct.is_understood =
             region.is_understood && !region.statements.is_empty() && !self.is_serial_variant(&construct);
@@ -305,10 +307,11 @@ impl<'f, 't> ConstructNest<'f, 't> {
         &self,
         statements: &Range<StatementId>,
     ) -> impl Iterator<Item = (DirectiveId, &'f ParsedDirective)> + use<'f> {
-        let (all, api) = (&self.file.directives.all, self.api);
-        let first = all.raw.partition_point(|directive| directive.next < statements.start);
-        let end = all.raw.partition_point(|directive| directive.next <= statements.end);
+        let (directives, api) = (&self.file.directives.all, self.api);
+        let first = directives.raw.partition_point(|directive| directive.next < statements.start);
+        let end = directives.raw.partition_point(|directive| directive.next <= statements.end);
         let ids = (first..end).map(DirectiveId::new);
-        ids.map(|id| (id, &all[id])).filter(move |(_, directive)| Some(directive.api) == api && !directive.is_end)
+        ids.map(|id| (id, &directives[id]))
+            .filter(move |(_, directive)| Some(directive.api) == api && !directive.is_end)
     }
 }

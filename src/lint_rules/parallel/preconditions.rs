@@ -85,8 +85,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
 
     /// Returns all possible accesses of the construct to the variable.
     fn accesses(&self) -> impl Iterator<Item = &'f DataAccess> {
-        let all = self.nest.accesses_in(&self.construct.statements).iter();
-        all.filter(|access| access.variable.symbol == self.advice.symbol)
+        let accesses = self.nest.accesses_in(&self.construct.statements).iter();
+        accesses.filter(|access| access.variable.symbol == self.advice.symbol)
     }
 
     /// Tests whether the construct only reads a variable that is private already.
@@ -136,7 +136,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.
     fn is_in_other_clause(&self) -> bool {
         let (construct, symbol) = (self.construct, self.advice.symbol);
-        let old = construct.listed(symbol).filter(|_| is_moved(construct, symbol)).and_then(|listed| listed.list);
+        let old = construct.listed(symbol).filter(|_| is_moved(construct, symbol)).and_then(|attribute| attribute.list);
         let returns_result = |clause: &Clause| {
             matches!(self.advice.clause, NewClause::Reduction(_))
                 && (clause.name == "copy" || clause.name == "map" && matches!(&*clause.modifiers, "" | "tofrom"))
@@ -149,7 +149,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         let inner = self.nest.directives_in(&construct.statements).filter(|(id, _)| construct.directives.start < *id);
         let inner = inner.map(|(_, directive)| directive).filter(|directive| directive.next < construct.statements.end);
         construct.directive.into_iter().flat_map(|directive| &directive.clauses).any(is_obstacle)
-            || !self.is_input() && inner.flat_map(|directive| &directive.clauses).any(|one| self.lists_variable(one))
+            || !self.is_input()
+                && inner.flat_map(|directive| &directive.clauses).any(|clause| self.lists_variable(clause))
     }
 
     /// Tests whether the enclosing constructs let a value pass between the original variable and its copies.
@@ -176,7 +177,9 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         let is_worksharing = construct.has(&[Do, Loop, Distribute, Sections, Single])
             && !construct.has(&[Parallel, Teams, Serial, Kernels]);
         let is_shared = match nest.enclosing(construct.parent, &[Parallel, Teams, Serial, Kernels]) {
-            Some(team) => is_acc || nest.chain(construct.parent).all(|one| one < team || !nest.privatises(one, symbol)),
+            Some(team) => {
+                is_acc || nest.chain(construct.parent).all(|outer| outer < team || !nest.privatises(outer, symbol))
+            }
             None => nest.file.is_static(symbol) || self.variable.is_dummy && !self.variable.is_value,
         };
         is_named_where_required && is_mapped && (!is_worksharing || is_shared)
@@ -217,17 +220,17 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
 
     /// Tests whether a statement function or an associate name refers to a variable.
     fn has_other_name(&self, symbol: SymbolId) -> bool {
-        let (file, mut found) = (self.nest.file, false);
+        let (file, mut has_alias) = (self.nest.file, false);
         for &id in file.accesses.procedures.statements(self.nest.id) {
             let kind = &file.tree.statements[id].kind;
             let is_function = matches!(kind, StatementKind::Assignment { target, .. }
                 if is_statement_function(file.resolved, id, target));
             walk_references(&file.tree.names, kind, &mut |reference, access| {
-                found |= (is_function || access == Access::Selector)
+                has_alias |= (is_function || access == Access::Selector)
                     && file.symbol(id, reference.parts[0].name) == Some(symbol);
             });
         }
-        found
+        has_alias
     }
 
     /// Tests whether a write is in an inner construct that divides its work, so that one clause cannot be enough.

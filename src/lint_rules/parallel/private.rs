@@ -89,17 +89,17 @@ pub(super) fn read_after<'f>(
     let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
     let rest = construct.statements.end..nest.file.tree.units[nest.id].last + 1;
     let own_constructs =
-        |access: &DataAccess| nest.chain(nest.innermost(access.statement)).take_while(|&other| other > index);
-    let mut later = nest.accesses_in(&rest).iter().filter(|access| {
+        |access: &DataAccess| nest.chain(nest.innermost(access.statement)).take_while(|&inner| inner > index);
+    let mut later_accesses = nest.accesses_in(&rest).iter().filter(|access| {
         access.variable.symbol == symbol
             && access.kind != AccessKind::Inquire
-            && !own_constructs(access).any(|other| has_own_copy(nest, other, symbol))
+            && !own_constructs(access).any(|inner| has_own_copy(nest, inner, symbol))
     });
-    let read = later.next().filter(|access| access.kind == AccessKind::Read)?;
+    let read = later_accesses.next().filter(|access| access.kind == AccessKind::Read)?;
     let entry = nest.unit.points(construct.statements.start).first()?;
     let is_certain = read.guard.evidently_implies(&entry.guard)
-        && own_constructs(read).all(|other| nest.constructs[other].is_understood)
-        && !later.any(|write| write.kind.may_write() && may_precede(nest, write, read, &rest))
+        && own_constructs(read).all(|inner| nest.constructs[inner].is_understood)
+        && !later_accesses.any(|write| write.kind.may_write() && may_precede(nest, write, read, &rest))
         && !nest.file.accesses.hidden.may_hide(nest.file.resolved.symbol(symbol).name, rest.start, read.statement);
     is_certain.then_some(read)
 }
@@ -155,9 +155,9 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let last = before
             .iter()
             .rfind(|access| access.variable.symbol == self.symbol && access.kind != AccessKind::Inquire)?;
-        let is_copy = self.nest.chain(self.nest.innermost(last.statement)).any(|other| {
-            !self.nest.constructs[other].statements.contains(&self.statements().start)
-                && self.nest.privatises(other, self.symbol)
+        let is_copy = self.nest.chain(self.nest.innermost(last.statement)).any(|enclosing_construct| {
+            !self.nest.constructs[enclosing_construct].statements.contains(&self.statements().start)
+                && self.nest.privatises(enclosing_construct, self.symbol)
         });
         (last.kind == AccessKind::Write && !is_copy).then_some(last)
     }
@@ -173,8 +173,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             }
             let is_passed_on = after
                 .iter()
-                .take_while(|other| other.statement == read.statement)
-                .any(|other| other.kind.may_write() && other.span == read.span);
+                .take_while(|access| access.statement == read.statement)
+                .any(|access| access.kind.may_write() && access.span == read.span);
             if read.kind == AccessKind::MayRead && is_passed_on {
                 return None;
             }

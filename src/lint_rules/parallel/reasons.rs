@@ -57,5 +57,5 @@ pub(super) fn severity_limit(reason: Option<&ParallelReason>) -> Severity {
 
 /// Returns the first reason whose condition holds.
 pub(super) fn first_reason<const N: usize>(reasons: [(bool, ParallelReason); N]) -> Option<ParallelReason> {
-    reasons.into_iter().find_map(|(holds, reason)| holds.then_some(reason))
+    reasons.into_iter().find_map(|(is_applicable, reason)| is_applicable.then_some(reason))
 }

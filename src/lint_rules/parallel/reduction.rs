@@ -20,9 +20,12 @@ pub(super) fn common_operator<'a>(
 /// Returns the operator if an access is part of an assignment that has the form of a reduction.
 fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Option<&'static str> {
     let (file, value) = (nest.file, assigned_value(nest.file, access.statement)?);
-    let mut own =
-        nest.unit.within(access.statement..=access.statement).iter().filter(|one| one.variable == access.variable);
-    let (read, write) = (own.next()?, own.next()?);
+    let mut variable_accesses = nest
+        .unit
+        .within(access.statement..=access.statement)
+        .iter()
+        .filter(|candidate| candidate.variable == access.variable);
+    let (read, write) = (variable_accesses.next()?, variable_accesses.next()?);
     if write.kind != AccessKind::Write || read.subscripts != write.subscripts {
         return None;
     }
@@ -58,7 +61,7 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
         file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
     } else {
         matches!(&value.kind, ExpressionKind::Binary(chain)
-            if chain.rest.iter().all(|(one, _)| identifier(one).is_some()))
+            if chain.rest.iter().all(|(binary_operator, _)| identifier(binary_operator).is_some()))
     };
     let type_ = file.resolved.symbol(access.variable.symbol).type_;
     reduction_operator(nest, access) == Some(operator)

@@ -42,9 +42,9 @@ pub(super) fn is_switched_off(nest: &ConstructNest<'_, '_>, index: usize, leaf: 
         statement: construct.statements.start,
         depth: 0,
     };
-    let applies =
+    let is_applicable =
         |clause: &&Clause| clause.name == "if" && (clause.modifiers.is_empty() || clause.has_modifier(leaf.name()));
-    let clauses = construct.directive.iter().flat_map(|directive| &directive.clauses).filter(applies);
+    let clauses = construct.directive.iter().flat_map(|directive| &directive.clauses).filter(is_applicable);
     clauses.flat_map(|clause| &clause.items).any(|condition| scope.truth(condition) == Some(false))
 }
 

@@ -101,8 +101,9 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
 
     fn may_be_read_later(&self) -> bool {
         let write = &self.write.data;
-        let mut later = self.effects.nest.unit.accesses.iter().skip_while(|other| other.statement <= write.statement);
-        !self.is_local() || later.any(|other| other.variable == write.variable && other.kind.may_read())
+        let mut later_accesses =
+            self.effects.nest.unit.accesses.iter().skip_while(|access| access.statement <= write.statement);
+        !self.is_local() || later_accesses.any(|access| access.variable == write.variable && access.kind.may_read())
     }
 
     /// Tests whether all threads or iterations do the same work, because nothing reads a counter of the construct.
@@ -122,9 +123,9 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Returns all accesses of the construct to the variable or to its components, including the uncertain ones.
     fn all_accesses(&self) -> impl Iterator<Item = &DataAccess> {
         let (nest, variable) = (self.effects.nest, &self.write.data.variable);
-        let all = nest.accesses_in(&nest.constructs[self.construct].statements).iter();
-        all.filter(move |one| {
-            one.variable.symbol == variable.symbol && one.variable.components.starts_with(&variable.components)
+        let accesses = nest.accesses_in(&nest.constructs[self.construct].statements).iter();
+        accesses.filter(move |access| {
+            access.variable.symbol == variable.symbol && access.variable.components.starts_with(&variable.components)
         })
     }
 
@@ -151,10 +152,11 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Tests whether a construct around the write has DEFAULT(NONE), and no clause names the variable.
     fn lacks_required_clause(&self) -> bool {
         let nest = self.effects.nest;
-        let around = || nest.chain(Some(self.construct)).map(|index| &nest.constructs[index]);
-        let mut defaults = around().filter_map(|construct| construct.clause("default")?.references().next());
+        let enclosing_constructs = || nest.chain(Some(self.construct)).map(|index| &nest.constructs[index]);
+        let mut defaults =
+            enclosing_constructs().filter_map(|construct| construct.clause("default")?.references().next());
         defaults.any(|word| nest.file.directives.names.text(word.parts[0].name.name) == "none")
-            && around().all(|construct| construct.listed(self.write.data.variable.symbol).is_none())
+            && enclosing_constructs().all(|construct| construct.listed(self.write.data.variable.symbol).is_none())
     }
 
     /// Returns the finding, lowered by `reason` if there is one.
@@ -185,7 +187,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
             return finding.into();
         }
         match nest.chain(Some(self.construct)).find_map(|index| nest.constructs[index].listed(site.variable.symbol)) {
-            Some(listed) => finding.cite(file.location(listed.span), "the iterations share this variable"),
+            Some(attribute) => finding.cite(file.location(attribute.span), "the iterations share this variable"),
             None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
         }
         finding.help(if construct.loops.is_empty() {

@@ -95,9 +95,9 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
         let outermost = nest.chain(Some(self.index)).last()?;
         let mut finder = ConflictFinder::new(Invariance::new(self.effects, outermost));
-        let own = self.effects.within(&task.statements).iter();
-        for first in
-            own.filter(|access| nest.enclosing(nest.innermost(access.data.statement), &[Task]) == Some(self.index))
+        let task_accesses = self.effects.within(&task.statements).iter();
+        for first in task_accesses
+            .filter(|access| nest.enclosing(nest.innermost(access.data.statement), &[Task]) == Some(self.index))
         {
             let repeated = Some(first).filter(|first| first.data.subscripts.is_empty() && self.is_repeated());
             for second in repeated.into_iter().chain(self.effects.within(&self.concurrent)) {
@@ -126,12 +126,14 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
     /// Tests whether a loop creates several instances of the task that may run at the same time.
     fn is_repeated(&self) -> bool {
         let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
-        let around = nest.unit.points(task.statements.start).first().and_then(|point| point.innermost);
-        around.map(|id| &nest.unit.loops[id]).is_some_and(|around| {
-            let statements = around.header + 1..around.last;
-            around.header >= self.start
-                && self.concurrent.end > around.last.min(self.concurrent.start)
-                && nest.directives_in(&statements).all(|(_, one)| one.has(Task) && one.clause("depend").is_none())
+        let enclosing_loop = nest.unit.points(task.statements.start).first().and_then(|point| point.innermost);
+        enclosing_loop.map(|id| &nest.unit.loops[id]).is_some_and(|enclosing_loop| {
+            let statements = enclosing_loop.header + 1..enclosing_loop.last;
+            enclosing_loop.header >= self.start
+                && self.concurrent.end > enclosing_loop.last.min(self.concurrent.start)
+                && nest
+                    .directives_in(&statements)
+                    .all(|(_, directive)| directive.has(Task) && directive.clause("depend").is_none())
                 && self.effects.calls_in(&statements).iter().all(|call| task.statements.contains(&call.statement))
         })
     }
@@ -142,10 +144,10 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         if first.data.variable != second.data.variable || !first.is_write() && !second.is_write() {
             return false;
         }
-        let is_separate = |own: &CertainAccess<'_>, other: &CertainAccess<'_>| {
-            let constructs = nest.chain(nest.innermost(own.data.statement));
+        let is_separate = |access: &CertainAccess<'_>, other_access: &CertainAccess<'_>| {
+            let constructs = nest.chain(nest.innermost(access.data.statement));
             let mut own_constructs = constructs.take_while(|&index| {
-                index >= self.index || !nest.constructs[index].statements.contains(&other.data.statement)
+                index >= self.index || !nest.constructs[index].statements.contains(&other_access.data.statement)
             });
             own_constructs.any(|index| {
                 let construct = &nest.constructs[index];
@@ -169,14 +171,12 @@ fn depends_on(nest: &ConstructNest<'_, '_>, later: &ParsedDirective, earlier: &P
         clause.has_modifier("depobj")
             || names(clause).iter().any(|&name| nest.file.directives.names.text(name) == "omp_all_memory")
     };
-    let orders = |one: &Clause, other: &Clause| {
-        let is_common = names(one).iter().any(|name| names(other).contains(name));
-        is_general(one) || is_general(other) || is_common && !(one.has_modifier("in") && other.has_modifier("in"))
+    let orders = |left: &Clause, right: &Clause| {
+        let is_common = names(left).iter().any(|name| names(right).contains(name));
+        is_general(left) || is_general(right) || is_common && !(left.has_modifier("in") && right.has_modifier("in"))
     };
     let is_depend = |clause: &&Clause| clause.name == "depend";
-    later
-        .clauses
-        .iter()
-        .filter(is_depend)
-        .any(|one| earlier.clauses.iter().filter(is_depend).any(|other| orders(one, other)))
+    later.clauses.iter().filter(is_depend).any(|later_clause| {
+        earlier.clauses.iter().filter(is_depend).any(|earlier_clause| orders(later_clause, earlier_clause))
+    })
 }

@@ -112,7 +112,11 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let waiting = self.worksharing().filter(|construct| construct.clause("nowait").is_none());
         let mut barriers: Vec<StatementId> = waiting.map(|construct| construct.statements.end).collect();
         let directives = self.nest.directives_in(self.statements()).map(|(_, directive)| directive);
-        barriers.extend(directives.filter(|one| one.has(Barrier) || one.has(Flush)).map(|one| one.next));
+        barriers.extend(
+            directives
+                .filter(|directive| directive.has(Barrier) || directive.has(Flush))
+                .map(|directive| directive.next),
+        );
         for call in self.effects.calls_in(self.statements()) {
             if !call.name.starts_with("omp_") && self.executor(call.statement) == Executor::All {
                 barriers.extend([call.statement, call.statement + 1]);
@@ -157,7 +161,10 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             let shared =
                 SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict: &conflict };
             let reason = shared.reason();
-            if worst.as_ref().is_none_or(|known| known.finding.severity < severity_limit(reason.as_ref())) {
+            if worst
+                .as_ref()
+                .is_none_or(|worst_finding| worst_finding.finding.severity < severity_limit(reason.as_ref()))
+            {
                 worst = Some(shared.finding(reason));
             }
         }
@@ -204,12 +211,18 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             Executor::All | Executor::Primary => None,
         });
         let concurrency = match constructs {
-            [Some(one), Some(other)]
-                if one.has(&[Workshare]) && other.has(&[Workshare]) && !first.data.subscripts.is_empty() =>
+            [Some(first_construct), Some(second_construct)]
+                if first_construct.has(&[Workshare])
+                    && second_construct.has(&[Workshare])
+                    && !first.data.subscripts.is_empty() =>
             {
                 return None;
             }
-            [Some(one), Some(other)] if self.may_have_same_schedule(one, other) => Concurrency::Different,
+            [Some(first_construct), Some(second_construct)]
+                if self.may_have_same_schedule(first_construct, second_construct) =>
+            {
+                Concurrency::Different
+            }
             _ => Concurrency::Any,
         };
         let loops = constructs.map(|construct| construct.map_or(&[][..], |construct| &construct.loops));
@@ -226,7 +239,7 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 
     /// Tests whether two loops may give corresponding iterations, such as the fifth of each loop, to the same thread.
     /// Compilers choose the static schedule by default.
-    fn may_have_same_schedule(&self, one: &ParallelConstruct<'_>, other: &ParallelConstruct<'_>) -> bool {
+    fn may_have_same_schedule(&self, first: &ParallelConstruct<'_>, second: &ParallelConstruct<'_>) -> bool {
         let schedule = |construct: &ParallelConstruct<'_>| {
             let items = construct.clause("schedule").map(|clause| clause.items.iter());
             let text = |item| expression_text(item, &self.nest.file.directives.names, Style::Fortran);
@@ -236,17 +249,18 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             let counter = self.nest.unit.loops[id].counter.as_ref().filter(|counter| counter.step == Some(1))?;
             difference(&counter.limit, &counter.first)
         };
-        let differ = |(&one, &other): (&AccessLoopId, &AccessLoopId)| {
-            length(one)
-                .zip(length(other))
-                .and_then(|(one, other)| one.distance_from(&other))
+        let has_different_lengths = |(&left, &right): (&AccessLoopId, &AccessLoopId)| {
+            length(left)
+                .zip(length(right))
+                .and_then(|(left_length, right_length)| left_length.distance_from(&right_length))
                 .is_some_and(|distance| distance != 0)
         };
-        !one.loops.is_empty()
-            && one.loops.len() == other.loops.len()
-            && schedule(one) == schedule(other)
-            && !matches!(schedule(one)[0].as_str(), "dynamic" | "guided")
-            && (schedule(one).len() > 1 && one.loops.len() == 1 || !one.loops.iter().zip(&other.loops).any(differ))
+        !first.loops.is_empty()
+            && first.loops.len() == second.loops.len()
+            && schedule(first) == schedule(second)
+            && !matches!(schedule(first)[0].as_str(), "dynamic" | "guided")
+            && (schedule(first).len() > 1 && first.loops.len() == 1
+                || !first.loops.iter().zip(&second.loops).any(has_different_lengths))
     }
 
     fn finding(
@@ -259,10 +273,10 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let file = self.nest.file;
         let mut finding = unordered_finding(self.nest, reason, [first, second], "another thread", &conflict.iterations);
         let between = first.data.statement + 1..second.data.statement + 1;
-        let ending = self.worksharing().filter(|construct| between.contains(&construct.statements.end));
+        let ending_constructs = self.worksharing().filter(|construct| between.contains(&construct.statements.end));
         let in_section =
             |access: &CertainAccess<'_>| self.nest.enclosing(self.nest.innermost(access.data.statement), &[Sections]);
-        let directives = ending.flat_map(|construct| construct.directive.into_iter().chain(construct.end));
+        let directives = ending_constructs.flat_map(|construct| construct.directive.into_iter().chain(construct.end));
         match directives.filter_map(|directive| Some((directive, directive.clause("nowait")?))).last() {
             Some((directive, nowait)) => {
                 finding.cite(file.location(nowait.span), "the threads do not wait here");

@@ -30,7 +30,8 @@ impl<'t> Threadprivate<'t> {
     pub(super) fn may_apply(&self, id: SymbolId) -> bool {
         let (tree, resolved) = (self.view.tree(), self.view.names());
         let symbol = resolved.symbol(id);
-        let has = |names: &ThreadprivateNames, name: &str| names.as_ref().is_none_or(|names| names.contains(name));
+        let may_contain =
+            |names: &ThreadprivateNames, name: &str| names.as_ref().is_none_or(|names| names.contains(name));
         if symbol.is_dummy {
             return false;
         }
@@ -40,11 +41,14 @@ impl<'t> Threadprivate<'t> {
         match resolved.origin(tree, id).filter(|origin| origin.file != self.view.path()) {
             Some(origin) => {
                 let mut files = self.other_files.borrow_mut();
-                has(files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read(origin.file)), origin.name)
+                may_contain(
+                    files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read(origin.file)),
+                    origin.name,
+                )
             }
             None => {
                 let original = resolved.origin(tree, id).map(|origin| origin.name);
-                has(&self.own, original.unwrap_or(tree.names.text(symbol.name)))
+                may_contain(&self.own, original.unwrap_or(tree.names.text(symbol.name)))
             }
         }
     }
@@ -52,8 +56,8 @@ impl<'t> Threadprivate<'t> {
     fn read(&self, path: &Path) -> ThreadprivateNames {
         let view = self.view.project().read(path).ok()?;
         let text = view.bytes().to_ascii_lowercase();
-        let has = |word: &str| memchr::memmem::find(&text, word.as_bytes()).is_some();
-        if !has("threadprivate") && !has("include") {
+        let has_word = |word: &str| memchr::memmem::find(&text, word.as_bytes()).is_some();
+        if !has_word("threadprivate") && !has_word("include") {
             return Some(FxHashSet::default());
         }
         declared_names(view.tree(), &Directives::parse(view.tree()))

@@ -43,7 +43,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     /// Tests whether all writes to the same element of a variable store the same value, computed only from values that
     /// are equal in all threads.
     pub(super) fn is_uniform(&mut self, variable: &ArrayKey) -> bool {
-        if let Some(&(_, is_uniform)) = self.traced.iter().find(|(known, _)| known == variable) {
+        if let Some(&(_, is_uniform)) = self.traced.iter().find(|(traced_variable, _)| traced_variable == variable) {
             return is_uniform;
         }
         if limits::exceeds!(self.traced.len(), MAX_TRACED) {
@@ -63,7 +63,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     /// the same work.
     pub(super) fn is_uniform_store(&mut self, write: &CertainAccess<'_>, is_replicated: bool) -> bool {
         let mut rivals = self.writes(&write.data.variable);
-        rivals.retain(|other| other.data.subscripts == write.data.subscripts);
+        rivals.retain(|rival| rival.data.subscripts == write.data.subscripts);
         self.agree(&rivals) && (is_replicated && self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
     }
 
@@ -71,12 +71,12 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     /// those inputs is reported separately.
     fn is_repeated_fill(&self, write: &DataAccess) -> bool {
         let (nest, id) = (self.effects.nest, write.statement);
-        let is_inner = |counted: AccessLoopId| self.statements().contains(&nest.unit.loops[counted].header);
+        let is_inner = |loop_id: AccessLoopId| self.statements().contains(&nest.unit.loops[loop_id].header);
         let has_counter = |subscript: &AccessSubscript| {
             matches!(subscript, AccessSubscript::Index(index)
-                if nest.unit.counters_in(index).any(|(_, counted, _)| is_inner(counted)))
+                if nest.unit.counters_in(index).any(|(_, loop_id, _)| is_inner(loop_id)))
         };
-        let is_update = |other: &DataAccess| other.variable == write.variable && other.kind.may_read();
+        let is_update = |access: &DataAccess| access.variable == write.variable && access.kind.may_read();
         let mut calls = self.effects.calls_in(&(self.statements().start..id + 1)).iter();
         write.subscripts.iter().any(has_counter)
             && !write.is_by_callee
@@ -85,8 +85,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     }
 
     fn writes(&self, variable: &ArrayKey) -> Vec<&'a CertainAccess<'f>> {
-        let all = self.effects.within(self.statements()).iter();
-        all.filter(|one| one.is_write() && one.data.variable == *variable).take(MAX_ACCESSES).collect()
+        let accesses = self.effects.within(self.statements()).iter();
+        accesses.filter(|access| access.is_write() && access.data.variable == *variable).take(MAX_ACCESSES).collect()
     }
 
     /// Tests whether any two writes to the same target either assign the same expression or have mutually exclusive
@@ -105,8 +105,9 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         let writes: Vec<(String, String, Condition)> = writes.iter().map(describe).collect();
         let mut solver = file.solver();
         writes.iter().enumerate().all(|(index, (target, value, guard))| {
-            let mut rivals = writes[..index].iter().filter(|other| other.0 == *target && other.1 != *value);
-            rivals.all(|(.., other)| solver.is_impossible(&[guard.clone(), other.clone()]))
+            let mut rivals =
+                writes[..index].iter().filter(|earlier_write| earlier_write.0 == *target && earlier_write.1 != *value);
+            rivals.all(|(.., rival_guard)| solver.is_impossible(&[guard.clone(), rival_guard.clone()]))
         })
     }
 

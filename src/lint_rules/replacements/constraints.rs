@@ -26,8 +26,8 @@ impl<'v> ResolvedStatement<'v> {
     /// Describes a constraint that this statement may violate, and the original does not. The comparison cancels the
     /// doubts that come from incomplete knowledge, such as an unknown type.
     pub(super) fn new_violation(&self, original: &ResolvedStatement<'_>) -> Option<String> {
-        let known = original.violations();
-        let violation = self.violations().into_iter().find(|violation| !known.contains(violation));
+        let original_violations = original.violations();
+        let violation = self.violations().into_iter().find(|violation| !original_violations.contains(violation));
         violation.or_else(|| self.changed_specification(original))
     }
 
@@ -57,14 +57,16 @@ impl<'v> ResolvedStatement<'v> {
         match self.kind().executed() {
             StatementKind::Unparsed(_) => violations.push("it would not parse".to_owned()),
             StatementKind::Assignment { target, value } => {
-                let whole = Expression { kind: ExpressionKind::Reference(target.clone()), span: value.span };
-                let ranks = self.resolved.rank(self.tree, self.id, &whole).zip(rank(value));
+                let target_expression =
+                    Expression { kind: ExpressionKind::Reference(target.clone()), span: value.span };
+                let ranks = self.resolved.rank(self.tree, self.id, &target_expression).zip(rank(value));
                 if ranks.is_some_and(|(target, value)| value != 0 && value != target) {
                     violations.push("the two sides would differ in rank".to_owned());
                 }
             }
             StatementKind::PointerAssignment { value, .. } => {
-                let target = as_reference(value).filter(|target| !self.has(target, |it| it.is_target || it.is_pointer));
+                let target = as_reference(value)
+                    .filter(|target| !self.has(target, |symbol| symbol.is_target || symbol.is_pointer));
                 violations.extend(target.map(|target| format!("'{}' is not a TARGET", self.name(target))));
             }
             _ => {}
@@ -88,8 +90,10 @@ impl<'v> ResolvedStatement<'v> {
                 if list.items.len() != *rank as usize)
         });
         let has_attribute = match access {
-            Access::Allocated | Access::Deallocated => self.has(reference, |it| it.is_allocatable || it.is_pointer),
-            Access::PointerAssigned | Access::Nullified => self.has(reference, |it| it.is_pointer),
+            Access::Allocated | Access::Deallocated => {
+                self.has(reference, |symbol| symbol.is_allocatable || symbol.is_pointer)
+            }
+            Access::PointerAssigned | Access::Nullified => self.has(reference, |symbol| symbol.is_pointer),
             _ => true,
         };
         let is_defined =
@@ -135,8 +139,9 @@ impl<'v> ResolvedStatement<'v> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "only DO loops have counters")]
     fn is_active_counter(&self, reference: &Reference) -> bool {
         let (tree, name) = (self.tree, reference.parts[0].name.name);
-        let around = std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);
-        let headers = around.filter_map(|construct| tree.constructs[construct].headers.first());
+        let enclosing_constructs =
+            std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);
+        let headers = enclosing_constructs.filter_map(|construct| tree.constructs[construct].headers.first());
         headers.filter(|&&header| header != self.id).any(|&header| match &tree.statements[header].kind {
             StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => {
                 variable.parts[0].name.name == name
@@ -151,10 +156,10 @@ impl<'v> ResolvedStatement<'v> {
     /// Tests whether the statement is in a pure procedure that does not own a variable.
     fn is_outside_pure_procedure(&self, symbol: &Symbol) -> bool {
         let Some(unit) = self.tree.unit_of[self.id] else { return false };
-        let own = self.resolved.scope_of(self.tree.units[unit].last);
+        let procedure_scope = self.resolved.scope_of(self.tree.units[unit].last);
         let mut scopes = std::iter::successors(Some(symbol.scope), |&scope| self.resolved.parent_scope(scope));
         self.tree.subprogram(unit).is_some_and(Subprogram::is_pure)
-            && (symbol.use_associated || symbol.in_common || !scopes.any(|scope| scope == own))
+            && (symbol.use_associated || symbol.in_common || !scopes.any(|scope| scope == procedure_scope))
     }
 
     /// Describes an actual argument that does not suit its dummy argument.
@@ -173,9 +178,9 @@ impl<'v> ResolvedStatement<'v> {
                 let (row, actual) = (intrinsics::procedure(self.name(call))?, as_reference(value)?);
                 let dummy = argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names)?;
                 match (row.name, dummy) {
-                    ("present", 0) => self.has(actual, |it| it.is_optional),
-                    ("allocated", 0) | ("move_alloc", 0 | 1) => self.has(actual, |it| it.is_allocatable),
-                    ("associated", 0) => self.has(actual, |it| it.is_pointer),
+                    ("present", 0) => self.has(actual, |symbol| symbol.is_optional),
+                    ("allocated", 0) | ("move_alloc", 0 | 1) => self.has(actual, |symbol| symbol.is_allocatable),
+                    ("associated", 0) => self.has(actual, |symbol| symbol.is_pointer),
                     _ => row.arguments.get(dummy)?.intent == Intent::In || self.is_definable(actual, Access::Argument),
                 }
             } else {
@@ -197,16 +202,17 @@ impl<'v> ResolvedStatement<'v> {
             None => rank == 0 || is_elemental,
             // By sequence association, an explicit shape accepts any array and any element.
             Some(shape) => {
-                shape.rank == rank || shape.is_explicit && (rank > 0 || actual.is_some_and(|it| it.as_name().is_none()))
+                shape.rank == rank
+                    || shape.is_explicit && (rank > 0 || actual.is_some_and(|actual| actual.as_name().is_none()))
             }
         });
         let is_defined = matches!(properties.intent, Some(Intent::Out | Intent::InOut));
-        let has = |test: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has(actual, test));
+        let has_attribute = |test: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has(actual, test));
         type_.zip(dummy.type_).is_none_or(|(actual, dummy)| class(actual) == class(dummy))
             && has_rank
             && (!is_defined || actual.is_some_and(|actual| self.is_definable(actual, Access::Argument)))
-            && (!properties.allocatable || has(|it| it.is_allocatable))
-            && (!properties.pointer || has(|it| it.is_pointer))
+            && (!properties.allocatable || has_attribute(|symbol| symbol.is_allocatable))
+            && (!properties.pointer || has_attribute(|symbol| symbol.is_pointer))
     }
 
     /// Describes a new name in a declaration that may not be valid in a specification expression (10.1.11). The name
@@ -221,11 +227,11 @@ impl<'v> ResolvedStatement<'v> {
         };
         let has_more_variables = count_variables(self) > count_variables(original);
         let old_names: Vec<&str> = original.references().iter().map(|(name, _)| original.name(name)).collect();
-        let own = self.resolved.scope_of(self.id);
+        let own_scope = self.resolved.scope_of(self.id);
         self.references().into_iter().find_map(|(reference, _)| {
             let (name, symbol) = (self.name(reference), self.symbol(reference)?);
             let is_input = symbol.is_dummy && !symbol.is_optional && symbol.intent != Some(Intent::Out)
-                || symbol.scope != own
+                || symbol.scope != own_scope
                 || symbol.use_associated
                 || symbol.in_common;
             let is_later = symbol.declared.is_some_and(|declared| {

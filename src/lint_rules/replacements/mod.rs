@@ -74,11 +74,12 @@ pub fn withhold_unsafe(view: &FileView<'_>, findings: &mut [Finding]) {
 /// Returns the statement that a suggestion changes and `true`, or the statement after a changed directive and `false`.
 fn statement_at(tree: &Tree, suggestion: &Suggestion) -> Option<(StatementId, bool)> {
     let (texts, position) = (&tree.source.texts, suggestion.location.start);
-    let at = |offset: u32| -> LineColumn { texts.root().line_column(offset) };
+    let line_column = |offset: u32| -> LineColumn { texts.root().line_column(offset) };
     let line_start = texts.root().line_start(position.line);
-    let mut own = tree.statements.iter_enumerated().filter(|(_, statement)| texts.in_root(statement.span));
-    let (id, statement) = own.find(|(_, one)| one.span.end >= line_start && at(one.span.end) >= position)?;
-    Some((id, at(statement.span.start) <= position))
+    let mut root_statements = tree.statements.iter_enumerated().filter(|(_, statement)| texts.in_root(statement.span));
+    let (id, statement) = root_statements
+        .find(|(_, statement)| statement.span.end >= line_start && line_column(statement.span.end) >= position)?;
+    Some((id, line_column(statement.span.start) <= position))
 }
 
 /// Returns the first of the statements that share their lines with a statement.

@@ -68,13 +68,13 @@ impl<'v> NameUses<'v> {
         let resolved = self.view.names();
         let kind = resolved.symbol_at(statement, name).map(|symbol| &resolved.symbol(symbol).kind);
         let lists = |clause: &Clause, name| clause.references().any(|item| item.parts[0].name.name == name);
-        let Some(none) = self.directives.names.get("none") else { return false };
+        let Some(none_keyword) = self.directives.names.get("none") else { return false };
         matches!(kind, Some(SymbolKind::Variable))
             && self.directives.regions.iter().filter(|region| region.statements.contains(&statement)).any(|region| {
                 let directive = &self.directives.all[region.directive];
-                directive.clause("default").is_some_and(|default| lists(default, none))
+                directive.clause("default").is_some_and(|default| lists(default, none_keyword))
                     && !directive.clauses.iter().any(|clause| lists(clause, name))
-                    && !uses.iter().any(|used| region.statements.contains(used))
+                    && !uses.iter().any(|use_statement| region.statements.contains(use_statement))
             })
     }
 }
@@ -122,8 +122,8 @@ impl Branches {
         std::iter::successors(innermost, |&index| self.branches[index].1).map(|index| &self.branches[index].0[..])
     }
 
-    /// Tests whether every build that compiles the text at `offset` also compiles the text at `other`.
-    fn implies(&self, offset: u32, other: u32) -> bool {
-        self.conditions(other).all(|required| self.conditions(offset).any(|condition| condition == required))
+    /// Tests whether every build that compiles the text at `offset` also compiles the text at `other_offset`.
+    fn implies(&self, offset: u32, other_offset: u32) -> bool {
+        self.conditions(other_offset).all(|required| self.conditions(offset).any(|condition| condition == required))
     }
 }

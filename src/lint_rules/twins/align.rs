@@ -54,8 +54,9 @@ impl SiteMatcher<'_, '_> {
         if left.label.is_commutative() && left.skeleton != right.skeleton {
             self.most_similar_first(&left.operands, &right.operands, pairs);
         } else if left.label.is_commutative() && self.reorders {
-            let is_alike = |&one: &SkeletonId, &other: &SkeletonId| self.has_same_skeleton(one, other);
-            for (left, right) in left.operands.chunk_by(is_alike).zip(right.operands.chunk_by(is_alike)) {
+            let is_same_skeleton = |&first: &SkeletonId, &second: &SkeletonId| self.has_same_skeleton(first, second);
+            for (left, right) in left.operands.chunk_by(is_same_skeleton).zip(right.operands.chunk_by(is_same_skeleton))
+            {
                 self.most_similar_first(left, right, pairs);
             }
         } else if left.operands.len() == right.operands.len() {
@@ -105,8 +106,8 @@ impl SiteMatcher<'_, '_> {
             }
         }
         candidates.sort_by_key(|(score, row, column, _)| (u32::MAX - score, row.abs_diff(*column)));
-        let (end, mut taken) = (pairs.len(), SmallVec::<[bool; 32]>::from_elem(false, left.len() + right.len()));
-        let (rows_taken, columns_taken) = taken.split_at_mut(left.len());
+        let (end, mut taken_flags) = (pairs.len(), SmallVec::<[bool; 32]>::from_elem(false, left.len() + right.len()));
+        let (rows_taken, columns_taken) = taken_flags.split_at_mut(left.len());
         for &(_, row, column, ref range) in &candidates {
             if !rows_taken[row] && !columns_taken[column] {
                 (rows_taken[row], columns_taken[column]) = (true, true);
@@ -127,11 +128,11 @@ impl SiteMatcher<'_, '_> {
             }
             SiteKind::Number | SiteKind::Text => u32::from(left.key == right.key),
             SiteKind::Indices => {
-                let agrees = match self.exchange {
+                let is_consistent = match self.exchange {
                     Some(exchange) => exchange.test(left, right) != Mirroring::Contradicted,
                     None => left.value.iter().zip(&right.value).all(|(left, right)| left.offset == right.offset),
                 };
-                2 * u32::from(agrees)
+                2 * u32::from(is_consistent)
             }
         }
     }

@@ -180,8 +180,8 @@ impl ClueCounts {
         self.0[clue as usize] = u8::try_from(count).unwrap_or(u8::MAX);
     }
 
-    pub(super) fn flag(&mut self, clue: Clue, holds: bool) {
-        self.0[clue as usize] = holds.into();
+    pub(super) fn flag(&mut self, clue: Clue, is_present: bool) {
+        self.0[clue as usize] = is_present.into();
     }
 
     /// Returns the counts in the order of the clues.

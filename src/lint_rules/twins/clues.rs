@@ -20,14 +20,18 @@ const SEARCH_RADIUS: usize = 100;
 const CROWD_RADIUS: usize = 8;
 
 /// Measures the evidence for and against the suspicion that a token is wrong.
-pub(super) fn measure(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> ClueCounts {
+pub(super) fn measure(
+    context: &TwinContext<'_, '_>,
+    suspicions: &FileSuspicions,
+    suspicion: &TwinSuspicion,
+) -> ClueCounts {
     let (suspect, model) = (context.site(suspicion.suspect), context.site(suspicion.model));
     let renaming = |(_, old, new): (usize, OffsetIndex, OffsetIndex)| {
         old.name().zip(new.name()).filter(|(old, new)| old != new && suspect.kind != SiteKind::Number)
     };
     let finder = ClueFinder {
         context,
-        found,
+        found: suspicions,
         suspicion,
         comparison: &context.comparisons[suspicion.comparison],
         suspect,
@@ -71,10 +75,11 @@ impl<'c, 't> ClueFinder<'c, 't> {
 
     /// Returns the other tokens of a statement or term that lie within `SEARCH_RADIUS` of `site`.
     fn beside(&self, site: SiteId, fragment: FragmentId) -> impl Iterator<Item = &'c TwinSite<'t>> {
-        let (file, at) = (self.context.file, site.index());
+        let (file, position) = (self.context.file, site.index());
         let sites = &file.fragments[fragment].sites;
-        let (start, end) = (sites.start.max(at.saturating_sub(SEARCH_RADIUS)), sites.end.min(at + SEARCH_RADIUS));
-        file.sites.raw[start..at].iter().chain(&file.sites.raw[at + 1..end])
+        let (start, end) =
+            (sites.start.max(position.saturating_sub(SEARCH_RADIUS)), sites.end.min(position + SEARCH_RADIUS));
+        file.sites.raw[start..position].iter().chain(&file.sites.raw[position + 1..end])
     }
 
     /// Returns the hash that a reference would have after the suspect token is corrected. `key` is its current hash.
@@ -107,7 +112,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.flag(Clue::IsDirect, support.is_direct());
         clues.count(Clue::Proposers, proposers);
         clues.count(Clue::Rivals, self.found.records[suspect].suspicions - 1);
-        clues.flag(Clue::Kept, self.corrections().all(|(at, old, _)| self.model.value[at] == old));
+        clues.flag(Clue::Kept, self.corrections().all(|(position, old, _)| self.model.value[position] == old));
         clues.count(Clue::KeptBeside, kept_beside);
         let shows_change = |[model, copy]: SitePair| {
             let (model, copy) = (self.context.site(model), self.context.site(copy));
@@ -121,16 +126,16 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let (context, keys) = (self.context, [self.model.key, self.suspect.key]);
         let (mut by_site, mut by_part) = (0, 0);
         for (cause, outcomes) in context.precedents.outcomes(self.comparison, self.suspicion.position, keys) {
-            let own = outcomes.iter().find(|outcome| outcome.key == self.suspect.key);
+            let own_outcome = outcomes.iter().find(|outcome| outcome.key == self.suspect.key);
             // The copy's outcome is missing only if there are too many different ones.
-            let others = own.map_or(2, |outcome| outcome.count as usize - 1);
-            let most = if matches!(cause, SubstitutionCause::Site(_)) { &mut by_site } else { &mut by_part };
-            *most = others.max(*most);
+            let counterexamples = own_outcome.map_or(2, |outcome| outcome.count as usize - 1);
+            let maximum = if matches!(cause, SubstitutionCause::Site(_)) { &mut by_site } else { &mut by_part };
+            *maximum = counterexamples.max(*maximum);
         }
         clues.count(Clue::SiteCounterexamples, by_site);
         clues.count(Clue::PartCounterexamples, by_part);
-        let does_the_same = |&&other: &&usize| {
-            let mut pairs = context.comparisons[other].sites();
+        let does_the_same = |&&other_comparison: &&usize| {
+            let mut pairs = context.comparisons[other_comparison].sites();
             pairs.any(|[model, copy]| context.site(model).key == keys[0] && context.site(copy).key == keys[1])
         };
         clues.count(Clue::BlockLength, self.comparison.block.len());
@@ -167,8 +172,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.flag(Clue::IsTarget, suspect.reference.is_target);
         clues.flag(Clue::IsArray, suspect.companion.is_some());
         let companions = suspect.companion.zip(self.model.companion);
-        let differ = |(one, other): (SiteId, SiteId)| context.site(one).key != context.site(other).key;
-        clues.flag(Clue::CompanionChanges, companions.is_some_and(differ));
+        let has_different_keys = |(left, right): (SiteId, SiteId)| context.site(left).key != context.site(right).key;
+        clues.flag(Clue::CompanionChanges, companions.is_some_and(has_different_keys));
         clues.count(Clue::Corrections, self.corrections().count());
         clues.flag(Clue::IsBound, self.suspicion.corrects_bound(context));
         clues.flag(
@@ -178,8 +183,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
     }
 
     fn other_twins(&self, clues: &mut ClueCounts) {
-        let (found, at) = (self.found, self.suspect.statement.index());
-        let (suspect, model) = (&found.records[self.suspicion.suspect], &found.records[self.suspicion.model]);
+        let (suspicions, statement_index) = (self.found, self.suspect.statement.index());
+        let (suspect, model) = (&suspicions.records[self.suspicion.suspect], &suspicions.records[self.suspicion.model]);
         clues.count(Clue::SuspectKept, suspect.kept);
         clues.count(Clue::SuspectKeptBySiblings, suspect.kept_by_siblings);
         clues.count(Clue::SuspectChangedBySiblings, suspect.changed_by_siblings);
@@ -189,16 +194,16 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.count(Clue::ModelChangedBySiblings, model.changed_by_siblings);
         clues.count(Clue::ModelExplained, model.explained);
         for (clue, habit) in [Clue::Habit, Clue::PlaceHabit].into_iter().zip(self.suspicion.habits(self.context)) {
-            clues.count(clue, habit.and_then(|habit| found.habits.get(&habit)).map_or(0, |count| count - 1));
+            clues.count(clue, habit.and_then(|habit| suspicions.habits.get(&habit)).map_or(0, |count| count - 1));
         }
-        let before = |limit: usize| found.irregular.partition_point(|statement| statement.index() < limit);
-        let preceding = before(at) - before(at.saturating_sub(CROWD_RADIUS));
-        clues.count(Clue::Crowd, preceding + before(at + 1 + CROWD_RADIUS) - before(at + 1));
+        let before = |limit: usize| suspicions.irregular.partition_point(|statement| statement.index() < limit);
+        let preceding = before(statement_index) - before(statement_index.saturating_sub(CROWD_RADIUS));
+        clues.count(Clue::Crowd, preceding + before(statement_index + 1 + CROWD_RADIUS) - before(statement_index + 1));
     }
 
     fn settings(&self, clues: &mut ClueCounts) {
         let usage = &self.context.usage;
-        for (setting, of_value, of_expected, gain) in [
+        for (setting, value_clue, expected_clue, gain) in [
             (SiteSetting::Alone, Clue::ValueSeen, Some(Clue::ExpectedValueSeen), None),
             (SiteSetting::Element, Clue::ElementSeen, Some(Clue::ExpectedElementSeen), Some(Clue::ElementGain)),
             (SiteSetting::Subject, Clue::SubjectSeen, None, Some(Clue::SubjectGain)),
@@ -208,15 +213,17 @@ impl<'c, 't> ClueFinder<'c, 't> {
         ] {
             let occurrences = |value| usage.occurrences(self.suspicion.suspect, value, setting);
             let (value, expected) = (occurrences(self.suspect.key), self.expected.map_or(0, occurrences));
-            for (clue, count) in [(Some(of_value), value), (of_expected, expected), (gain, expected / (value + 1))] {
+            for (clue, count) in [(Some(value_clue), value), (expected_clue, expected), (gain, expected / (value + 1))]
+            {
                 if let Some(clue) = clue {
                     clues.count(clue, count);
                 }
             }
         }
-        if let Some((at, old, new)) = self.corrections().next().filter(|_| self.suspect.kind == SiteKind::Indices) {
-            clues.count(Clue::IndexSeen, usage.index_occurrences(self.suspect, at, old));
-            clues.count(Clue::ExpectedIndexSeen, usage.index_occurrences(self.suspect, at, new));
+        if let Some((position, old, new)) = self.corrections().next().filter(|_| self.suspect.kind == SiteKind::Indices)
+        {
+            clues.count(Clue::IndexSeen, usage.index_occurrences(self.suspect, position, old));
+            clues.count(Clue::ExpectedIndexSeen, usage.index_occurrences(self.suspect, position, new));
         }
     }
 
@@ -224,12 +231,13 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let TwinSuspicion { suspect, model, .. } = *self.suspicion;
         let duplicates = |id| {
             let site = self.context.site(id);
-            let is_same = |other: &&TwinSite<'_>| {
-                (other.kind, other.key, other.reference.element) == (site.kind, site.key, site.reference.element)
-                    && !other.reference.is_target
+            let is_duplicate = |neighbour: &&TwinSite<'_>| {
+                (neighbour.kind, neighbour.key, neighbour.reference.element)
+                    == (site.kind, site.key, site.reference.element)
+                    && !neighbour.reference.is_target
                     && !site.reference.is_target
             };
-            self.beside(id, self.context.file.owners[id]).filter(is_same).count()
+            self.beside(id, self.context.file.owners[id]).filter(is_duplicate).count()
         };
         let in_model = duplicates(model);
         clues.flag(Clue::NewDuplicate, duplicates(suspect) > in_model);
@@ -252,8 +260,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let changes = NameChange::between(old_text, new_text);
         clues.flag(Clue::ChangesAxis, changes.iter().any(|change| matches!(change, NameChange::Axes(..))));
         clues.count(Clue::NameLength, old_text.len().min(new_text.len()));
-        let other_unit = Some(self.context.unit_of(self.suspicion.model)).filter(|&unit| unit != self.unit);
-        let uses = |name| usage.uses(self.unit, name) + other_unit.map_or(0, |unit| usage.uses(unit, name));
+        let model_unit = Some(self.context.unit_of(self.suspicion.model)).filter(|&unit| unit != self.unit);
+        let uses = |name| usage.uses(self.unit, name) + model_unit.map_or(0, |unit| usage.uses(unit, name));
         let is_kept_everywhere = self.suspicion.support.get(PredictionSource::Repetition) == 0;
         let corrected = 1 + if is_kept_everywhere { self.suspicion.kept_beside } else { 0 };
         clues.flag(Clue::RestoresBalance, uses(old) == uses(new) + 2 * corrected);
@@ -270,10 +278,12 @@ impl<'c, 't> ClueFinder<'c, 't> {
     fn discount_repeated_slip(&self, clues: &mut ClueCounts) {
         use Clue::*;
         let count = |clues: &ClueCounts, clue: Clue| usize::from(clues.counts()[clue as usize]);
-        let is_repeated = [Habit, PlaceHabit, Crowd, ExpectedIsUnusedLocal].iter().all(|&it| count(clues, it) == 1);
+        let is_repeated = [Habit, PlaceHabit, Crowd, ExpectedIsUnusedLocal].iter().all(|&clue| count(clues, clue) == 1);
         if is_repeated && self.renaming.is_some_and(|(old, _)| self.context.usage.uses(self.unit, old) == 4) {
-            let kept = [SuspectKept, SuspectKeptBySiblings, ModelKept, ModelKeptBySiblings, BlockKept];
-            for clue in [Habit, PlaceHabit, Crowd, SiteCounterexamples, PartCounterexamples].into_iter().chain(kept) {
+            let unchanged_clues = [SuspectKept, SuspectKeptBySiblings, ModelKept, ModelKeptBySiblings, BlockKept];
+            for clue in
+                [Habit, PlaceHabit, Crowd, SiteCounterexamples, PartCounterexamples].into_iter().chain(unchanged_clues)
+            {
                 clues.count(clue, count(clues, clue).saturating_sub(1));
             }
             clues.flag(RestoresBalance, true);
@@ -323,11 +333,11 @@ impl<'c, 't> ClueFinder<'c, 't> {
 
     fn is_write_in_same_branch(&self, access: Option<SiteAccess>) -> bool {
         let Some(SiteAccess { statement, is_write: true }) = access else { return false };
-        let (tree, own) = (self.context.tree, self.suspect.statement);
+        let (tree, suspect_statement) = (self.context.tree, self.suspect.statement);
         let branch = |statement: StatementId| {
             let construct = tree.construct_of[statement]?;
             Some((construct, tree.constructs[construct].headers.partition_point(|&header| header <= statement)))
         };
-        branch(statement) == branch(own)
+        branch(statement) == branch(suspect_statement)
     }
 }

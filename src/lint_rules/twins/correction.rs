@@ -18,7 +18,7 @@ pub(super) fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion
         return None;
     }
     // A scalar such as `ip1` may be clamped, so `i+1` cannot take its place.
-    let is_indirect = |site: &TwinSite<'_>| site.written.iter().any(|written| written.is_indirect);
+    let is_indirect = |site: &TwinSite<'_>| site.written.iter().any(|source_index| source_index.is_indirect);
     if is_indirect(suspect) || is_indirect(context.site(suspicion.model)) {
         return None;
     }
@@ -40,9 +40,9 @@ pub(super) fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion
 fn with_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, expected: &SiteValue) -> Option<String> {
     let suspect = context.site(suspicion.suspect);
     let (mut text, mut position) = (String::new(), suspect.span.start);
-    for ((&old, &new), written) in suspect.value.iter().zip(expected).zip(&suspect.written) {
+    for ((&old, &new), source_index) in suspect.value.iter().zip(expected).zip(&suspect.written) {
         if old != new {
-            let span = written.span?;
+            let span = source_index.span?;
             text += &context.verbatim(suspect.statement, Span::new(position, span.start))?;
             text += &index_text(context, suspicion, new)?;
             position = span.end;
@@ -66,14 +66,14 @@ fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: O
 /// base, which is often in the suspect token itself.
 fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
     nearest_first(context, suspicion).find_map(|site| {
-        let mut indices = site.value.iter().zip(&site.written).filter(|(_, written)| !written.is_indirect);
-        let (known, written) = indices.find(|(known, _)| known.base == base)?;
-        let text = context.verbatim(site.statement, written.span?)?;
-        if known.offset == 0 {
+        let mut indices = site.value.iter().zip(&site.written).filter(|(_, source_index)| !source_index.is_indirect);
+        let (index, source_index) = indices.find(|(index, _)| index.base == base)?;
+        let text = context.verbatim(site.statement, source_index.span?)?;
+        if index.offset == 0 {
             return Some(text);
         }
-        let sign = if known.offset < 0 { '-' } else { '+' };
-        let rest = text.strip_suffix(&known.offset.unsigned_abs().to_string())?;
+        let sign = if index.offset < 0 { '-' } else { '+' };
+        let rest = text.strip_suffix(&index.offset.unsigned_abs().to_string())?;
         Some(rest.trim_end().strip_suffix(sign)?.trim_end().to_owned())
     })
 }
@@ -83,10 +83,10 @@ pub(super) fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion,
     let Some(name) = value.name() else { return value.offset.to_string() };
     let text = context.tree.names.text(name);
     let mut occurrences = nearest_first(context, suspicion).filter(|site| site.value[..] == [value]);
-    let written = occurrences.find_map(|site| {
-        context.verbatim(site.statement, site.span).filter(|written| written.eq_ignore_ascii_case(text))
+    let source_text = occurrences.find_map(|site| {
+        context.verbatim(site.statement, site.span).filter(|source_text| source_text.eq_ignore_ascii_case(text))
     });
-    written.unwrap_or_else(|| text.to_owned())
+    source_text.unwrap_or_else(|| text.to_owned())
 }
 
 /// Returns the suspect token, then the earlier tokens in reverse order, and then the later tokens.

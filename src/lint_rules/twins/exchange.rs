@@ -29,10 +29,10 @@ impl AxisExchange {
     /// that has an offset in the `right` sites.
     pub(super) fn candidates(left: &[TwinSite<'_>], right: &[TwinSite<'_>]) -> SmallVec<[Self; 3]> {
         let (mut exchanges, on_right) = (SmallVec::new(), shifted_variables(right));
-        for one in shifted_variables(left) {
-            for &other in on_right.iter().filter(|&&other| other != one) {
-                if !exchanges.contains(&AxisExchange(other, one)) {
-                    exchanges.push(AxisExchange(one, other));
+        for left_variable in shifted_variables(left) {
+            for &right_variable in on_right.iter().filter(|&&variable| variable != left_variable) {
+                if !exchanges.contains(&AxisExchange(right_variable, left_variable)) {
+                    exchanges.push(AxisExchange(left_variable, right_variable));
                 }
             }
         }
@@ -80,8 +80,8 @@ impl AxisExchange {
 fn shifted_variables(sites: &[TwinSite<'_>]) -> SmallVec<[Name; MAX_AXES]> {
     let mut variables = SmallVec::new();
     for site in sites.iter().filter(|site| site.kind == SiteKind::Indices) {
-        for (index, written) in site.value.iter().zip(&site.written) {
-            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !written.is_bound)
+        for (index, source_index) in site.value.iter().zip(&site.written) {
+            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !source_index.is_bound)
                 && variables.len() < MAX_AXES
                 && !variables.contains(&variable)
             {

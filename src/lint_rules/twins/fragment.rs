@@ -225,7 +225,7 @@ impl<'t> Reducer<'_, 't> {
             }
             StatementKind::Call { procedure } => self.call(procedure.parts.last()?.name, &mut procedure.arguments()),
             StatementKind::Allocate { .. } | StatementKind::TypeDeclaration(_) => return None,
-            other => self.references(other)?,
+            other_kind => self.references(other_kind)?,
         })
     }
 
@@ -306,7 +306,7 @@ impl<'t> Reducer<'_, 't> {
         }
         let node = match operands[..] {
             [] => self.node(SkeletonLabel::Constant, operands),
-            [only] => only,
+            [operand] => operand,
             _ => self.node(label, operands),
         };
         self.file.nodes[node].literals.extend(literals);
@@ -381,11 +381,11 @@ impl<'t> Reducer<'_, 't> {
 
     /// Returns the node of a name with a list of indices, which may be empty.
     fn indexed(&mut self, label: SkeletonLabel, name: SiteId, indices: IndexList<'t>, span: Span) -> SkeletonId {
-        let IndexList { value, written, compound } = indices;
+        let IndexList { value, written: source_indices, compound } = indices;
         let length = value.len();
         if length > 0 {
             let site = TwinSite::new(SiteKind::Indices, value, self.statement, span);
-            let site = self.file.sites.push(TwinSite { written, companion: Some(name), ..site });
+            let site = self.file.sites.push(TwinSite { written: source_indices, companion: Some(name), ..site });
             self.file.sites[name].companion = Some(site);
         }
         let operands = compound.into_iter().map(|index| self.expression(index)).collect();

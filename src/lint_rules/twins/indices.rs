@@ -21,9 +21,9 @@ impl NeighbourNames {
             };
             let Some(target) = target.as_name() else { continue };
             let neighbour = neighbour(tree, value).filter(|index| index.name() != Some(target.name));
-            let known = names.entry((unit, target.name)).or_insert(neighbour);
-            if *known != neighbour {
-                *known = None;
+            let recorded_neighbour = names.entry((unit, target.name)).or_insert(neighbour);
+            if *recorded_neighbour != neighbour {
+                *recorded_neighbour = None;
             }
         }
         NeighbourNames(names)

@@ -35,9 +35,9 @@ impl<'t> TwinMatching<'t> {
         let matcher = SiteMatcher { file, names, exchange: None, reorders: false };
         let sites = matcher.align(fragments);
         let forward = TwinSubstitution::new(file, names, &sites, None);
-        let written = TwinMatching { fragments, sites, forward, backward: OnceCell::new() };
-        if written.forward.sites.is_empty() {
-            return written;
+        let source_order_matching = TwinMatching { fragments, sites, forward, backward: OnceCell::new() };
+        if source_order_matching.forward.sites.is_empty() {
+            return source_order_matching;
         }
         let cost = |sites: &[SitePair], substitution: &TwinSubstitution<'_>| {
             (substitution.complexity() + inconsistencies(file, sites), substitution.exchange.is_none())
@@ -45,9 +45,11 @@ impl<'t> TwinMatching<'t> {
         let (mut best, mut lowest_cost) = (None, None);
         let mut consider = |sites: &[SitePair], exchange| {
             let forward = TwinSubstitution::new(file, names, sites, exchange);
-            let own_cost = cost(sites, &forward);
-            if own_cost < *lowest_cost.get_or_insert_with(|| cost(&written.sites, &written.forward)) {
-                lowest_cost = Some(own_cost);
+            let candidate_cost = cost(sites, &forward);
+            if candidate_cost
+                < *lowest_cost.get_or_insert_with(|| cost(&source_order_matching.sites, &source_order_matching.forward))
+            {
+                lowest_cost = Some(candidate_cost);
                 best = Some(TwinMatching { fragments, sites: sites.to_vec(), forward, backward: OnceCell::new() });
             }
         };
@@ -57,10 +59,13 @@ impl<'t> TwinMatching<'t> {
                 return None;
             }
             let sites = SiteMatcher { exchange, reorders: true, ..matcher }.align(fragments);
-            (sites != written.sites && sites.iter().any(|pair| !written.sites.contains(pair))).then_some(sites)
+            (sites != source_order_matching.sites
+                && sites.iter().any(|pair| !source_order_matching.sites.contains(pair)))
+            .then_some(sites)
         };
         for exchange in AxisExchange::candidates(file.sites_of(fragments[0]), file.sites_of(fragments[1])) {
-            for sites in [Some(&written.sites), reordered(Some(exchange)).as_ref()].into_iter().flatten() {
+            for sites in [Some(&source_order_matching.sites), reordered(Some(exchange)).as_ref()].into_iter().flatten()
+            {
                 if sites.iter().any(|&pair| is_mirrored(file, exchange, pair)) {
                     consider(sites, Some(exchange));
                 }
@@ -69,7 +74,7 @@ impl<'t> TwinMatching<'t> {
         if let Some(sites) = reordered(None) {
             consider(&sites, None);
         }
-        best.unwrap_or(written)
+        best.unwrap_or(source_order_matching)
     }
 
     /// Returns the changes from the later fragment to the earlier fragment.
@@ -81,7 +86,8 @@ impl<'t> TwinMatching<'t> {
 /// Returns whether a tree has operands that can be matched in another order.
 fn has_commutative_node(file: &FileFragments<'_>, node: SkeletonId) -> bool {
     let node = &file.nodes[node];
-    node.label.is_commutative() || node.object.iter().chain(&node.operands).any(|&it| has_commutative_node(file, it))
+    node.label.is_commutative()
+        || node.object.iter().chain(&node.operands).any(|&child| has_commutative_node(file, child))
 }
 
 /// Returns whether two tokens are subscripts that confirm an exchange of loop variables.
@@ -97,7 +103,8 @@ fn inconsistencies(file: &FileFragments<'_>, sites: &[SitePair]) -> usize {
     for &[old, new] in sites.iter().filter(|pair| file.sites[pair[0]].kind == SiteKind::Variable) {
         let keys = [file.sites[old].key, file.sites[new].key];
         if !seen.contains(&keys) {
-            count += usize::from(seen.iter().any(|known| known[0] == keys[0] || known[1] == keys[1]));
+            count +=
+                usize::from(seen.iter().any(|earlier_keys| earlier_keys[0] == keys[0] || earlier_keys[1] == keys[1]));
             seen.push(keys);
         }
     }

@@ -76,9 +76,9 @@ impl Family for Twins {
         if !may_add_findings(file.view) {
             return Vec::new();
         }
-        with_suspicions(file.view, &|_| true, &|_| true, &|context, found| {
-            let accusations = verdict::accusations(context, found);
-            accusations.iter().map(|one| report::finding(context, found, one)).collect()
+        with_suspicions(file.view, &|_| true, &|_| true, &|context, suspicions| {
+            let accusations = verdict::accusations(context, suspicions);
+            accusations.iter().map(|accusation| report::finding(context, suspicions, accusation)).collect()
         })
     }
 }
@@ -95,18 +95,19 @@ pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
 /// Returns whether a configuration needs the full analysis. A further configuration usually adds only a few statements
 /// to the primary one, so these are first compared with their twins in the whole file.
 fn may_add_findings(view: &FileView<'_>) -> bool {
-    let few = view
+    let few_additions = view
         .added_statements()
         .filter(|added| MIN_STATEMENTS_PER_ADDITION * added.len() < view.tree().statements.len());
-    few.is_none_or(|added| !added.is_empty() && has_suspect(view, &|_| true, &added))
+    few_additions.is_none_or(|added| !added.is_empty() && has_suspect(view, &|_| true, &added))
 }
 
 /// Returns whether one of the statements is suspicious when it is compared with its twins in the selected units.
 fn has_suspect(view: &FileView<'_>, units: &dyn Fn(UnitId) -> bool, statements: &[StatementId]) -> bool {
     let is_selected = |id| statements.binary_search(&id).is_ok();
-    with_suspicions(view, units, &is_selected, &|context, found| {
-        let mut selected = found.suspicions.iter().filter(|one| is_selected(context.site(one.suspect).statement));
-        selected.any(|suspicion| verdict::deserves_full_analysis(context, found, suspicion))
+    with_suspicions(view, units, &is_selected, &|context, suspicions| {
+        let mut selected =
+            suspicions.suspicions.iter().filter(|suspicion| is_selected(context.site(suspicion.suspect).statement));
+        selected.any(|suspicion| verdict::deserves_full_analysis(context, suspicions, suspicion))
     })
 }
 

@@ -137,12 +137,12 @@ impl<'f, 't> TwinPairs<'f, 't> {
         // The first name that is not the object of a component.
         let next_is_component = names().skip(1).map(|site| !site.object.is_empty()).chain([false]);
         let first = names().zip(next_is_component).find(|(_, is_object)| !is_object).and_then(|(site, _)| stem(site));
-        let all = names().fold(0_u64, |sum, site| sum.wrapping_add(key_of(stem(site))));
+        let stems_hash = names().fold(0_u64, |sum, site| sum.wrapping_add(key_of(stem(site))));
         let inexact = usize::from(root.label == SkeletonLabel::Assignment);
         [
             (root.skeleton, 3),
             (key_of((root.skeleton, first)), 2),
-            (key_of((root.skeleton, all)), 2),
+            (key_of((root.skeleton, stems_hash)), 2),
             (key_of((root.label, first)), inexact),
             (key_of(root.label), inexact),
         ]
@@ -158,11 +158,11 @@ impl<'f, 't> TwinPairs<'f, 't> {
         if step.unsigned_abs() >= self.distance(fragments) {
             return None;
         }
-        let moved = |fragment: FragmentId| {
+        let shifted_fragment = |fragment: FragmentId| {
             let statement = self.file.fragments[fragment].statement.index().checked_add_signed(step)?;
             *self.of_statement.raw.get(statement)?
         };
-        Some([moved(fragments[0])?, moved(fragments[1])?])
+        Some([shifted_fragment(fragments[0])?, shifted_fragment(fragments[1])?])
     }
 
     /// Tries to pair the statements before and after a closely matching pair. This finds the twins of short statements,
@@ -176,12 +176,12 @@ impl<'f, 't> TwinPairs<'f, 't> {
         }
         for direction in [-1, 1] {
             for step in (1..=BLOCK_RADIUS as isize).map(|step| direction * step) {
-                let Some(beside) = self.beside(fragments, step) else { continue };
-                let [earlier, later] = beside.map(|fragment| self.file.root(fragment).skeleton);
-                if earlier != later || beside.iter().any(|&fragment| self.contents[fragment].is_none()) {
+                let Some(neighbours) = self.beside(fragments, step) else { continue };
+                let [earlier, later] = neighbours.map(|fragment| self.file.root(fragment).skeleton);
+                if earlier != later || neighbours.iter().any(|&fragment| self.contents[fragment].is_none()) {
                     break;
                 }
-                self.try_pair(beside, None);
+                self.try_pair(neighbours, None);
             }
         }
     }
@@ -203,8 +203,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
                 self.matchings.len() - 1
             });
             let TwinMatching { sites, forward, .. } = &self.matchings[matching];
-            let is_alike = 4 * sites.len() >= 3 * shorter && 4 * forward.dissimilar <= sites.len() + 1;
-            if is_alike || sibling_rank.is_some() {
+            let is_similar = 4 * sites.len() >= 3 * shorter && 4 * forward.dissimilar <= sites.len() + 1;
+            if is_similar || sibling_rank.is_some() {
                 index = Some(self.pairs.len() as u32);
                 self.pairs.push(TwinPair { fragments, matching, sibling_rank });
             }
@@ -248,14 +248,18 @@ impl<'f, 't> TwinPairs<'f, 't> {
 
     /// Returns the indices of the pairs in the [block](TwinComparison::block) of a pair.
     fn block(&self, pair: &TwinPair) -> SmallVec<[usize; 2 * BLOCK_RADIUS]> {
-        let (own, radius) = (&self.matchings[pair.matching].forward, BLOCK_RADIUS as isize);
+        let (substitution, radius) = (&self.matchings[pair.matching].forward, BLOCK_RADIUS as isize);
         let mut block = SmallVec::new();
         for step in (-radius..0).chain(1..radius + 1) {
-            let Some(index) = self.beside(pair.fragments, step).and_then(|beside| self.outcome(beside)?) else {
+            let Some(index) = self.beside(pair.fragments, step).and_then(|neighbours| self.outcome(neighbours)?) else {
                 continue;
             };
-            let other = &self.matchings[self.pairs[index as usize].matching].forward;
-            if other.dissimilar <= 1 && (own.sites.is_empty() || own.overlaps(other) || self.is_loop(pair)) {
+            let neighbour_substitution = &self.matchings[self.pairs[index as usize].matching].forward;
+            if neighbour_substitution.dissimilar <= 1
+                && (substitution.sites.is_empty()
+                    || substitution.overlaps(neighbour_substitution)
+                    || self.is_loop(pair))
+            {
                 block.push(index as usize);
             }
         }

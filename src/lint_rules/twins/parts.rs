@@ -25,8 +25,8 @@ impl<'t> NameChange<'t> {
         let mut changes = SmallVec::new();
         let Some((from, to)) = differing_parts(old, new) else { return changes };
         if from.len() == to.len() {
-            for at in (0..from.len()).filter(|&at| from.as_bytes()[at] != to.as_bytes()[at]) {
-                let letter = NameChange::Part(&from[at..=at], &to[at..=at]);
+            for position in (0..from.len()).filter(|&position| from.as_bytes()[position] != to.as_bytes()[position]) {
+                let letter = NameChange::Part(&from[position..=position], &to[position..=position]);
                 if !changes.contains(&letter) {
                     changes.push(letter);
                 }
@@ -46,7 +46,7 @@ impl<'t> NameChange<'t> {
 
     /// Returns the change of names that matches a change of a one-digit constant: `x1` to `x2` for `x(1)` to `x(2)`.
     pub(super) fn of_digits(old: i64, new: i64) -> Option<Self> {
-        let digit = |value| usize::try_from(value).ok().and_then(|at| "0123456789".get(at..=at));
+        let digit = |value| usize::try_from(value).ok().and_then(|position| "0123456789".get(position..=position));
         Some(NameChange::Part(digit(old)?, digit(new)?))
     }
 
@@ -55,7 +55,7 @@ impl<'t> NameChange<'t> {
     fn axes(self) -> Option<Self> {
         let NameChange::Part(from, to) = self else { return None };
         let (&[from], &[to]) = (from.as_bytes(), to.as_bytes()) else { return None };
-        let axis = |letters: &[u8; 3], letter| letters.iter().position(|&known| known == letter);
+        let axis = |letters: &[u8; 3], letter| letters.iter().position(|&axis_letter| axis_letter == letter);
         AXIS_LETTERS.iter().find_map(|letters| Some(NameChange::Axes(axis(letters, from)?, axis(letters, to)?)))
     }
 
@@ -82,7 +82,9 @@ impl<'t> NameChange<'t> {
                 let Some((first, rest)) = from.as_bytes().split_first() else { return true };
                 name.as_bytes().windows(from.len()).any(|part| part[0] == *first && part[1..] == *rest)
             }
-            NameChange::Axes(from, _) => name.bytes().any(|letter| AXIS_LETTERS.iter().any(|all| all[from] == letter)),
+            NameChange::Axes(from, _) => {
+                name.bytes().any(|letter| AXIS_LETTERS.iter().any(|letters| letters[from] == letter))
+            }
         }
     }
 
@@ -91,9 +93,9 @@ impl<'t> NameChange<'t> {
         match self {
             NameChange::Part(from, to) => {
                 let (mut result, mut count) = (String::new(), 0);
-                for (at, _) in name.match_indices(from) {
+                for (position, _) in name.match_indices(from) {
                     result.clear();
-                    result.extend([&name[..at], to, &name[at + from.len()..]]);
+                    result.extend([&name[..position], to, &name[position + from.len()..]]);
                     visit(&result);
                     count += 1;
                 }
@@ -109,17 +111,19 @@ impl<'t> NameChange<'t> {
 /// Calls `visit` with each variant of `name` in which some letters of axis `from` become letters of axis `to`. Letters
 /// may change in the opposite direction at the same time, as from `dudy` to `dvdx`.
 fn exchange_letters(name: &str, from: usize, to: usize, visit: &mut dyn FnMut(&str)) {
-    let replacement = |(at, letter): (usize, u8)| {
+    let replacement = |(position, letter): (usize, u8)| {
         let letters = AXIS_LETTERS.iter().find(|letters| letters[from] == letter || letters[to] == letter)?;
         let is_forward = letters[from] == letter;
-        Some((at, letters[if is_forward { to } else { from }], is_forward))
+        Some((position, letters[if is_forward { to } else { from }], is_forward))
     };
-    let places: SmallVec<[_; MAX_AXIS_LETTERS]> =
+    let replacements: SmallVec<[_; MAX_AXIS_LETTERS]> =
         name.bytes().enumerate().filter_map(replacement).take(MAX_AXIS_LETTERS).collect();
-    for subset in 1..1_usize << places.len() {
+    for subset in 1..1_usize << replacements.len() {
         let (mut result, mut has_forward) = (SmallVec::<[u8; 32]>::from_slice(name.as_bytes()), false);
-        for (_, &(at, letter, is_forward)) in places.iter().enumerate().filter(|(bit, _)| subset >> bit & 1 == 1) {
-            result[at] = letter;
+        for (_, &(position, letter, is_forward)) in
+            replacements.iter().enumerate().filter(|(bit, _)| subset >> bit & 1 == 1)
+        {
+            result[position] = letter;
             has_forward |= is_forward;
         }
         if has_forward && let Ok(result) = std::str::from_utf8(&result) {

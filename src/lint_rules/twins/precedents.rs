@@ -80,9 +80,9 @@ impl TwinPrecedents {
             let TwinSite { key, statement, .. } = file.sites[copy];
             for &index in indices {
                 let outcomes = &mut self.outcomes[index as usize];
-                if let Some(known) = outcomes.iter_mut().find(|known| known.key == key) {
-                    known.count += u32::from(known.latest != statement);
-                    known.latest = statement;
+                if let Some(outcome) = outcomes.iter_mut().find(|outcome| outcome.key == key) {
+                    outcome.count += u32::from(outcome.latest != statement);
+                    outcome.latest = statement;
                 } else if outcomes.len() < MAX_OUTCOMES {
                     outcomes.push(PrecedentOutcome { example: copy, key, count: 1, latest: statement });
                 }
@@ -101,9 +101,12 @@ impl TwinPrecedents {
         keys: [u64; 2],
     ) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
         let PatternPrecedents { causes, outcomes } = &self.patterns[comparison.pattern];
-        let own = (keys[0] != keys[1]).then(|| SubstitutionCause::Site(key_of(keys)));
-        let others = causes.iter().zip(&outcomes[position * causes.len()..]).filter(move |(it, _)| Some(**it) != own);
-        others.map(|(&cause, &index)| (cause, self.outcomes[index as usize].as_slice()))
+        let own_cause = (keys[0] != keys[1]).then(|| SubstitutionCause::Site(key_of(keys)));
+        let other_causes = causes
+            .iter()
+            .zip(&outcomes[position * causes.len()..])
+            .filter(move |(cause, _)| Some(**cause) != own_cause);
+        other_causes.map(|(&cause, &index)| (cause, self.outcomes[index as usize].as_slice()))
     }
 }
 
@@ -121,9 +124,9 @@ fn shared_causes<'c, 't>(
         }
         let statement = Some(file.fragments[comparison.copy].statement);
         for &cause in &patterns[comparison.pattern].1 {
-            let only = statements.entry(cause).or_insert(statement);
-            if *only != statement {
-                *only = None;
+            let sole_statement = statements.entry(cause).or_insert(statement);
+            if *sole_statement != statement {
+                *sole_statement = None;
             }
         }
     }
@@ -138,11 +141,11 @@ fn causes(
     comparisons: &[TwinComparison<'_, '_>],
     comparison: &TwinComparison<'_, '_>,
 ) -> SmallVec<[SubstitutionCause; 5]> {
-    let own = comparison.substitution;
-    let mut causes = if own.dissimilar <= 2 { own.causes() } else { SmallVec::new() };
+    let substitution = comparison.substitution;
+    let mut causes = if substitution.dissimilar <= 2 { substitution.causes() } else { SmallVec::new() };
     let block = comparison.block.iter().map(|&index| comparisons[index].substitution);
-    if (own.renamings == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop)
-        && let Some(best) = block.max_by_key(|other| other.renamings - other.unrelated)
+    if (substitution.renamings == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop)
+        && let Some(best) = block.max_by_key(|neighbour| neighbour.renamings - neighbour.unrelated)
     {
         for cause in best.causes() {
             if !causes.contains(&cause) {

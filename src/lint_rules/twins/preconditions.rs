@@ -66,7 +66,7 @@ fn is_declared_alike(context: &TwinContext<'_, '_>, site: &TwinSite<'_>, (old, n
     let Some((old, new)) = symbol(old).zip(symbol(new)) else { return false };
     let is_known =
         |symbol: &Symbol| matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) && !symbol.is_doubtful;
-    let attributes = |it: &Symbol| [it.is_pointer, it.is_allocatable, it.is_target, it.is_optional];
+    let attributes = |symbol: &Symbol| [symbol.is_pointer, symbol.is_allocatable, symbol.is_target, symbol.is_optional];
     is_known(old)
         && is_known(new)
         && (old.type_, attributes(old)) == (new.type_, attributes(new))

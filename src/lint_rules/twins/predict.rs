@@ -54,8 +54,8 @@ impl PredictionSupport {
 
     /// Raises the count of a source to at least `count`.
     pub(super) fn raise(&mut self, source: PredictionSource, count: usize) {
-        let known = &mut self.0[source as usize];
-        *known = u8::try_from(count).unwrap_or(u8::MAX).max(*known);
+        let current_count = &mut self.0[source as usize];
+        *current_count = u8::try_from(count).unwrap_or(u8::MAX).max(*current_count);
     }
 
     /// Returns whether some of the support comes from the two compared statements themselves, and not only from other
@@ -81,12 +81,12 @@ pub(super) struct SitePrediction {
 
 impl SitePrediction {
     pub(super) fn add(&mut self, value: &[OffsetIndex], source: PredictionSource, count: usize) {
-        let known = self.alternatives.iter().position(|(known, _)| known.as_slice() == value);
-        let at = known.unwrap_or_else(|| {
+        let existing_position = self.alternatives.iter().position(|(alternative, _)| alternative.as_slice() == value);
+        let position = existing_position.unwrap_or_else(|| {
             self.alternatives.push((SiteValue::from_slice(value), PredictionSupport::default()));
             self.alternatives.len() - 1
         });
-        self.alternatives[at].1.raise(source, count);
+        self.alternatives[position].1.raise(source, count);
     }
 }
 
@@ -121,7 +121,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
         }
         self.comparison = index;
         self.block.clear();
-        comparison.block.iter().for_each(|&other| self.block.merge(context.comparisons[other].substitution));
+        comparison.block.iter().for_each(|&neighbour| self.block.merge(context.comparisons[neighbour].substitution));
         self.exchange = expected_exchange(context, index);
         let sites = comparison.sites().enumerate();
         sites.map(|(position, [model, copy])| self.predict(position, context.site(model), context.site(copy))).collect()
@@ -146,7 +146,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
             return SitePrediction { is_explained: true, ..SitePrediction::default() };
         }
         prediction.is_explained = model.key != copy.key;
-        for (at, (&old, &new)) in model.value.iter().zip(&copy.value).enumerate() {
+        for (position, (&old, &new)) in model.value.iter().zip(&copy.value).enumerate() {
             let elements = self.predict_element(copy.kind, old, new);
             if elements.iter().any(|(predicted, ..)| *predicted == new) {
                 continue;
@@ -154,7 +154,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
             prediction.is_explained &= old == new;
             for &(predicted, source, count) in &elements {
                 let mut value = SiteValue::from_slice(&copy.value);
-                value[at] = predicted;
+                value[position] = predicted;
                 prediction.add(&value, source, count);
             }
         }
@@ -176,12 +176,12 @@ impl<'c, 't> SitePredictor<'c, 't> {
             // A token that is unchanged needs no explanation.
             for outcome in outcomes.iter().filter(|outcome| outcome.key != copy.key || model.key != copy.key) {
                 let example = context.site(outcome.example);
-                let others = outcome.count - u32::from(outcome.key == copy.key);
-                if others > 0 && 2 * others + 1 >= total && example.kind == copy.kind {
+                let other_count = outcome.count - u32::from(outcome.key == copy.key);
+                if other_count > 0 && 2 * other_count + 1 >= total && example.kind == copy.kind {
                     let is_site = matches!(cause, SubstitutionCause::Site(_));
                     let source =
                         if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
-                    prediction.add(&example.value, source, others as usize);
+                    prediction.add(&example.value, source, other_count as usize);
                 }
             }
         }
@@ -189,13 +189,15 @@ impl<'c, 't> SitePredictor<'c, 't> {
 
     /// Adds the predictions that treat a list of indices as a whole, rather than index by index.
     fn predict_indices(&self, model: &TwinSite<'_>, copy: &TwinSite<'_>, prediction: &mut SitePrediction) {
-        let (context, own) = (self.context, self.context.comparisons[self.comparison].substitution);
-        for (changes, source) in [(own, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)]
+        let (context, substitution) = (self.context, self.context.comparisons[self.comparison].substitution);
+        for (changes, source) in
+            [(substitution, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)]
         {
             for (change, count) in changes.sites.iter().filter(|(change, _)| change.keys[0] == model.key) {
-                let others = count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
-                if others > 0 {
-                    prediction.add(&context.site(change.sites[1]).value, source, others);
+                let other_count =
+                    count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
+                if other_count > 0 {
+                    prediction.add(&context.site(change.sites[1]).value, source, other_count);
                 }
             }
         }
@@ -205,11 +207,11 @@ impl<'c, 't> SitePredictor<'c, 't> {
             };
             let transposed: SiteValue = exchange.transposed(model, copy).collect();
             if moves(&transposed) || transposed != copy.value {
-                prediction.add(&transposed, PredictionSource::Transposition, own.mirrored + 1);
+                prediction.add(&transposed, PredictionSource::Transposition, substitution.mirrored + 1);
             }
         }
         let mut changed =
-            own.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
+            substitution.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
         if model.key != copy.key && matches!((changed.next(), changed.next()), (Some((_, 1)), None)) {
             prediction.add(&model.value, PredictionSource::Constancy, 1);
         }
@@ -224,22 +226,24 @@ impl<'c, 't> SitePredictor<'c, 't> {
     ) -> SmallVec<[(OffsetIndex, PredictionSource, usize); 4]> {
         use PredictionSource as Source;
         let (context, mut predictions) = (self.context, SmallVec::new());
-        let (own, names) = (context.comparisons[self.comparison].substitution, &context.tree.names);
-        if old.base == IndexBase::Omitted || own.exchange.is_some_and(|exchange| exchange.partner(old).is_some()) {
+        let (substitution, names) = (context.comparisons[self.comparison].substitution, &context.tree.names);
+        if old.base == IndexBase::Omitted
+            || substitution.exchange.is_some_and(|exchange| exchange.partner(old).is_some())
+        {
             return predictions;
         }
-        let own_parts = LazyCell::new(|| match (old.name(), new.name()) {
+        let own_changes = LazyCell::new(|| match (old.name(), new.name()) {
             (Some(old), Some(new)) if old != new => NameChange::between(names.text(old), names.text(new)),
             (None, None) if old != new => NameChange::of_digits(old.offset, new.offset).into_iter().collect(),
             _ => SmallVec::new(),
         });
         let name = old.name().filter(|_| kind != SiteKind::Number).map(|name| (name, names.text(name)));
-        for (changes, is_own) in [(own, true), (&self.block, false)] {
+        for (changes, is_own_substitution) in [(substitution, true), (&self.block, false)] {
             let mut add = |predicted: OffsetIndex, source, count: usize, is_itself: bool| {
-                let others = count - usize::from(is_own && is_itself);
+                let other_count = count - usize::from(is_own_substitution && is_itself);
                 let in_block = if source == Source::Repetition { Source::BlockRepetition } else { Source::BlockPart };
-                if others > 0 && predicted != old {
-                    predictions.push((predicted, if is_own { source } else { in_block }, others));
+                if other_count > 0 && predicted != old {
+                    predictions.push((predicted, if is_own_substitution { source } else { in_block }, other_count));
                 }
             };
             for &([from, to], count) in changes.elements.iter().filter(|([from, _], _)| from.base == old.base) {
@@ -266,7 +270,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
                 if old.base == IndexBase::Zero
                     && let Some(constant) = part.apply_to_constant(old.offset)
                 {
-                    add(OffsetIndex::constant(constant), source, count, own_parts.contains(&part));
+                    add(OffsetIndex::constant(constant), source, count, own_changes.contains(&part));
                 }
                 let Some((name, text)) = name.filter(|(_, text)| part.may_apply(text)) else { continue };
                 let results = self.renamed.entry((part, name)).or_insert_with(|| {
@@ -275,7 +279,12 @@ impl<'c, 't> SitePredictor<'c, 't> {
                     results
                 });
                 for &result in results.iter() {
-                    add(OffsetIndex { base: IndexBase::Word(result), ..old }, source, count, own_parts.contains(&part));
+                    add(
+                        OffsetIndex { base: IndexBase::Word(result), ..old },
+                        source,
+                        count,
+                        own_changes.contains(&part),
+                    );
                 }
             }
         }
@@ -287,13 +296,14 @@ impl<'c, 't> SitePredictor<'c, 't> {
 /// the exchange is derived from the neighbouring statement pairs, or from a renaming such as `u` to `v`.
 pub(super) fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize) -> Option<AxisExchange> {
     let comparison = &context.comparisons[comparison];
-    let own = comparison.substitution;
-    let of_block = || comparison.block.iter().find_map(|&other| context.comparisons[other].substitution.exchange);
-    let of_names = || {
-        own.parts.iter().find_map(|&(part, _)| {
+    let substitution = comparison.substitution;
+    let block_exchange =
+        || comparison.block.iter().find_map(|&neighbour| context.comparisons[neighbour].substitution.exchange);
+    let renaming_exchange = || {
+        substitution.parts.iter().find_map(|&(part, _)| {
             let NameChange::Axes(from, to) = part else { return None };
             Some(AxisExchange(context.axis_variables[from]?, context.axis_variables[to]?))
         })
     };
-    own.exchange.or_else(of_block).or_else(of_names)
+    substitution.exchange.or_else(block_exchange).or_else(renaming_exchange)
 }

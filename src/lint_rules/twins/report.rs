@@ -25,15 +25,19 @@ struct SlipWording {
 }
 
 /// Returns the finding for a token that differs from the value that a similar statement predicts.
-pub(super) fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, accusation: &Accusation<'_>) -> Finding {
+pub(super) fn finding(
+    context: &TwinContext<'_, '_>,
+    suspicions: &FileSuspicions,
+    accusation: &Accusation<'_>,
+) -> Finding {
     let suspicion = accusation.suspicion;
-    let (suspect, wording) = (context.site(suspicion.suspect), wording(context, found, suspicion));
+    let (suspect, wording) = (context.site(suspicion.suspect), wording(context, suspicions, suspicion));
     let statement = context.location(context.tree.statements[suspect.statement].span);
     let message = format!("'{}' {}", quoted(context, suspicion, suspicion.suspect), wording.fault);
     let mut finding = Finding::new(wording.rule, statement, message);
     subjects(context, suspect).iter().for_each(|name| finding.concerns(name));
-    let wrong = wrong_sites(context, suspicion);
-    for &site in &wrong {
+    let blamed_sites = wrong_sites(context, suspicion);
+    for &site in &blamed_sites {
         finding.blame(context.location(context.site(site).span), wording.suspect_label);
     }
     finding.cite(context.location(context.site(suspicion.model).span), wording.model_label);
@@ -42,7 +46,7 @@ pub(super) fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, acc
     if accusation.is_undecided {
         finding.remark("The code does not show which of the two twins is wrong");
     } else if let Some(replacement) = corrected(context, suspicion) {
-        if wrong.len() == 1 && is_replaceable(context, accusation) {
+        if blamed_sites.len() == 1 && is_replaceable(context, accusation) {
             finding.replace(context.location(suspect.span), replacement);
         } else {
             finding.help(format!("use '{replacement}'"));
@@ -51,7 +55,7 @@ pub(super) fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, acc
     finding
 }
 
-fn wording(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> SlipWording {
+fn wording(context: &TwinContext<'_, '_>, suspicions: &FileSuspicions, suspicion: &TwinSuspicion) -> SlipWording {
     let words = |rule, fault, suspect_label, model_label| SlipWording { rule, fault, suspect_label, model_label };
     let suspect = context.site(suspicion.suspect);
     if suspicion.expected.is_none() {
@@ -60,7 +64,7 @@ fn wording(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &Tw
         words(&TWIN_RANGE_DIFFERS, "does not follow the range of its twin", "has an unexpected bound", "the twin")
     } else if suspicion.support.get(PredictionSource::Transposition) > 0 {
         words(&TWIN_OFFSET_DIFFERS, "does not mirror its twin", "not transposed", "the twin for the other direction")
-    } else if found.is_in_series(suspicion) || suspect.kind == SiteKind::Number {
+    } else if suspicions.is_in_series(suspicion) || suspect.kind == SiteKind::Number {
         words(&ODD_ONE_OUT, "breaks the pattern of similar code", "the odd one", "follows the pattern")
     } else if suspect.kind == SiteKind::Indices {
         words(
@@ -86,9 +90,10 @@ fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<
     let mut sites = vec![suspicion.suspect];
     if suspect.kind == SiteKind::Variable && suspicion.support.get(PredictionSource::Repetition) == 0 {
         let pairs = context.comparisons[suspicion.comparison].sites();
-        let kept = pairs.filter(|pair| pair.iter().all(|&site| context.site(site).key == suspect.key));
+        let unchanged_pairs = pairs.filter(|pair| pair.iter().all(|&site| context.site(site).key == suspect.key));
         sites.extend(
-            kept.map(|[_, copy]| copy)
+            unchanged_pairs
+                .map(|[_, copy]| copy)
                 .filter(|&copy| copy != suspicion.suspect && context.site(copy).kind == suspect.kind),
         );
     }
@@ -98,7 +103,7 @@ fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<
 /// Returns the variables or the procedure that a token quotes: its own name, the array that it indexes, or the names in
 /// bounds that do not follow a name, such as the bounds of a loop.
 fn subjects(context: &TwinContext<'_, '_>, site: &TwinSite<'_>) -> Vec<String> {
-    let named = match site.kind {
+    let subject_site = match site.kind {
         SiteKind::Number | SiteKind::Text => return Vec::new(),
         SiteKind::Variable | SiteKind::Procedure => site,
         SiteKind::Indices => {
@@ -107,8 +112,8 @@ fn subjects(context: &TwinContext<'_, '_>, site: &TwinSite<'_>) -> Vec<String> {
         }
     };
     let names = &context.tree.names;
-    let object: String = named.object.iter().flat_map(|part| [names.text(part.name.name), "%"]).collect();
-    named.value.iter().filter_map(|index| Some(format!("{object}{}", names.text(index.name()?)))).collect()
+    let object: String = subject_site.object.iter().flat_map(|part| [names.text(part.name.name), "%"]).collect();
+    subject_site.value.iter().filter_map(|index| Some(format!("{object}{}", names.text(index.name()?)))).collect()
 }
 
 /// Returns the remarks that explain why another value is expected.
@@ -130,10 +135,10 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
         let may_be_macro = site.kind == SiteKind::Number && context.tree.is_from_macro(site.statement);
         (!may_be_macro && !old.eq_ignore_ascii_case(&new)).then(|| format!("'{old}' becomes '{new}'"))
     };
-    let listed: Vec<String> =
+    let descriptions: Vec<String> =
         changes.filter(|[_, copy]| *copy != suspicion.suspect).filter_map(describe).take(MAX_LISTED_CHANGES).collect();
-    if !listed.is_empty() {
-        remarks.push(format!("Between the two marked twins, {}", listed.join(", ")));
+    if !descriptions.is_empty() {
+        remarks.push(format!("Between the two marked twins, {}", descriptions.join(", ")));
     }
     let precedents = support.get(PredictionSource::SitePrecedent).max(support.get(PredictionSource::PartPrecedent));
     if precedents > 0 {

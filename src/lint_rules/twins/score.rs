@@ -68,11 +68,11 @@ mod tests {
                     clues.count(clue, *count);
                 }
             }
-            let holds = |test: &ClueTest| match *test {
+            let is_satisfied = |test: &ClueTest| match *test {
                 ClueTest::AtLeast(clue, limit) => clues.counts()[clue as usize] >= limit,
                 ClueTest::Below(clue, limit) => clues.counts()[clue as usize] < limit,
             };
-            let rows = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(holds));
+            let rows = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(is_satisfied));
             assert_eq!(score(&clues), rows.map(|(points, _)| points).sum::<i32>());
         }
     }

@@ -16,7 +16,7 @@ const MAX_CAUSES: [usize; 2] = [3, 2];
 pub(super) type ChangeCounts<T> = Vec<(T, usize)>;
 
 fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
-    match items.iter_mut().find(|(known, _)| *known == item) {
+    match items.iter_mut().find(|(counted_item, _)| *counted_item == item) {
         Some((_, count)) => *count += 1,
         None => items.push((item, 1)),
     }
@@ -99,7 +99,7 @@ impl<'t> TwinSubstitution<'t> {
                 if let (Some(from), Some(to)) = (from.name(), to.name())
                     && from != to
                     && old.kind != SiteKind::Number
-                    && !renamings.iter().any(|&(known, _)| known == [from, to])
+                    && !renamings.iter().any(|&(renaming, _)| renaming == [from, to])
                 {
                     renamings.push(([from, to], old.kind));
                 }
@@ -122,7 +122,7 @@ impl<'t> TwinSubstitution<'t> {
         let changes: SmallVec<[_; 8]> = renamings.iter().map(|([old, new], _)| NameChange::between(old, new)).collect();
         changes.iter().flatten().for_each(|&change| count(&mut self.parts, change));
         for ([old, new], _) in
-            self.elements.iter().filter(|(pair, _)| pair.iter().all(|one| one.base == IndexBase::Zero))
+            self.elements.iter().filter(|(pair, _)| pair.iter().all(|index| index.base == IndexBase::Zero))
         {
             if let Some(digits) = NameChange::of_digits(old.offset, new.offset) {
                 count(&mut self.parts, digits);
@@ -132,8 +132,7 @@ impl<'t> TwinSubstitution<'t> {
             renamings.iter().zip(&changes).filter(|((_, kind), _)| *kind != SiteKind::Text)
         {
             let is_related = |change: &NameChange<'t>| {
-                matches!(change, NameChange::Axes(..))
-                    || self.parts.iter().any(|known| known.0 == *change && known.1 > 1)
+                matches!(change, NameChange::Axes(..)) || self.parts.iter().any(|part| part.0 == *change && part.1 > 1)
             };
             let is_unrelated = !changes.iter().any(is_related);
             self.renamings += 1;
@@ -170,8 +169,8 @@ impl<'t> TwinSubstitution<'t> {
 
     /// Whether two substitutions have a change in common.
     pub(super) fn overlaps(&self, other: &Self) -> bool {
-        self.parts.iter().any(|(part, _)| other.parts.iter().any(|(known, _)| known == part))
-            || self.sites.iter().any(|(site, _)| other.sites.iter().any(|(known, _)| known == site))
+        self.parts.iter().any(|(part, _)| other.parts.iter().any(|(other_part, _)| other_part == part))
+            || self.sites.iter().any(|(site, _)| other.sites.iter().any(|(other_site, _)| other_site == site))
             || self.exchange.is_some() && other.exchange.is_some()
     }
 
@@ -186,8 +185,8 @@ impl<'t> TwinSubstitution<'t> {
     pub(super) fn causes(&self) -> SmallVec<[SubstitutionCause; 5]> {
         let sites = self.sites.iter().take(MAX_CAUSES[0]);
         let mut causes: SmallVec<_> = sites.map(|(change, _)| SubstitutionCause::Site(key_of(change.keys))).collect();
-        let most = self.parts.iter().map(|(_, count)| *count).max();
-        let parts = self.parts.iter().filter(|(_, count)| Some(*count) == most).take(MAX_CAUSES[1]);
+        let highest_count = self.parts.iter().map(|(_, count)| *count).max();
+        let parts = self.parts.iter().filter(|(_, count)| Some(*count) == highest_count).take(MAX_CAUSES[1]);
         causes.extend(parts.map(|(part, _)| SubstitutionCause::Part(key_of(part))));
         causes
     }

@@ -45,13 +45,13 @@ impl TwinSuspicion {
         context: &TwinContext<'s, '_>,
     ) -> impl Iterator<Item = (usize, OffsetIndex, OffsetIndex)> + use<'s> {
         let pairs = context.site(self.suspect).value.iter().zip(self.expected.iter().flatten()).enumerate();
-        pairs.filter(|(_, (old, new))| old != new).map(|(at, (old, new))| (at, *old, *new))
+        pairs.filter(|(_, (old, new))| old != new).map(|(position, (old, new))| (position, *old, *new))
     }
 
     /// Whether the expected value changes a bound of a loop, section, declaration or allocation.
     pub(super) fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
-        let written = &context.site(self.suspect).written;
-        self.corrections(context).any(|(at, ..)| written.get(at).is_some_and(|index| index.is_bound))
+        let source_indices = &context.site(self.suspect).written;
+        self.corrections(context).any(|(position, ..)| source_indices.get(position).is_some_and(|index| index.is_bound))
     }
 
     /// Returns the keys under which similar suspicions are counted, because a deviation that recurs is probably
@@ -61,8 +61,8 @@ impl TwinSuspicion {
         let correction = [context.site(self.suspect).key, self.expected.as_ref().map_or(0, key_of)];
         let copy = context.comparisons[self.comparison].copy;
         let position = self.suspect.index() - context.file.fragments[copy].sites.start;
-        let place = (context.unit_of(self.suspect), context.file.root(copy).skeleton, position);
-        [Some(key_of(correction)), self.is_plain(context).then(|| key_of(place))]
+        let formula_position = (context.unit_of(self.suspect), context.file.root(copy).skeleton, position);
+        [Some(key_of(correction)), self.is_plain(context).then(|| key_of(formula_position))]
     }
 }
 
@@ -99,35 +99,36 @@ pub(super) struct FileSuspicions {
 impl FileSuspicions {
     pub(super) fn new(context: &TwinContext<'_, '_>) -> Self {
         let (suspicions, faults, habits, irregular) = Default::default();
-        let mut found = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
-        let (mut predictor, mut known) = (SitePredictor::new(context), FxHashMap::default());
+        let mut result = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
+        let (mut predictor, mut suspicion_indices) = (SitePredictor::new(context), FxHashMap::default());
         // Most patterns occur once, so their predictions are kept only until their last use.
         let mut last_uses = vec![0; context.comparisons.len()];
         context.comparisons.iter().enumerate().for_each(|(index, comparison)| last_uses[comparison.pattern] = index);
-        let mut kept = FxHashMap::default();
+        let mut cached_predictions = FxHashMap::default();
         for (index, comparison) in context.comparisons.iter().enumerate() {
-            let predictions = kept.remove(&comparison.pattern).unwrap_or_else(|| predictor.predict_all(index));
-            for suspicion in found.compare(context, &predictions, index) {
+            let predictions =
+                cached_predictions.remove(&comparison.pattern).unwrap_or_else(|| predictor.predict_all(index));
+            for suspicion in result.compare(context, &predictions, index) {
                 let key = (suspicion.suspect, suspicion.expected.as_ref().map(key_of));
-                let index = *known.entry(key).or_insert(found.suspicions.len());
-                found.insert(context, index, suspicion);
+                let index = *suspicion_indices.entry(key).or_insert(result.suspicions.len());
+                result.insert(context, index, suspicion);
             }
             if index < last_uses[comparison.pattern] {
-                kept.insert(comparison.pattern, predictions);
+                cached_predictions.insert(comparison.pattern, predictions);
             }
         }
-        for suspicion in &found.suspicions {
-            found.records[suspicion.suspect].suspicions += 1;
+        for suspicion in &result.suspicions {
+            result.records[suspicion.suspect].suspicions += 1;
             for habit in suspicion.habits(context).into_iter().flatten() {
-                *found.habits.entry(habit).or_default() += 1;
+                *result.habits.entry(habit).or_default() += 1;
             }
         }
         let mut is_irregular = index_vec![false; context.tree.statements.len()];
-        for suspicion in found.suspicions.iter().filter(|suspicion| suspicion.is_plain(context)) {
+        for suspicion in result.suspicions.iter().filter(|suspicion| suspicion.is_plain(context)) {
             is_irregular[context.site(suspicion.suspect).statement] = true;
         }
-        found.irregular = context.tree.statements.indices().filter(|&statement| is_irregular[statement]).collect();
-        found
+        result.irregular = context.tree.statements.indices().filter(|&statement| is_irregular[statement]).collect();
+        result
     }
 
     /// Returns whether a suspect token belongs to a series of three or more similar statements, in which it varies.
@@ -137,18 +138,22 @@ impl FileSuspicions {
 
     /// Adds a suspicion, or merges it with the equal one at `index`.
     fn insert(&mut self, context: &TwinContext<'_, '_>, index: usize, suspicion: TwinSuspicion) {
-        let Some(known) = self.suspicions.get_mut(index) else { return self.suspicions.push(suspicion) };
-        let strength = |one: &TwinSuspicion| {
-            let comparison = &context.comparisons[one.comparison];
-            let doubts = self.faults[one.comparison].max(1) + comparison.substitution.unrelated;
-            let is_kept = context.site(one.model).key == context.site(one.suspect).key;
-            (is_kept, one.support.total().cast_signed() - 2 * doubts.cast_signed(), Reverse(comparison.distance))
+        let Some(existing) = self.suspicions.get_mut(index) else { return self.suspicions.push(suspicion) };
+        let strength = |suspicion: &TwinSuspicion| {
+            let comparison = &context.comparisons[suspicion.comparison];
+            let penalty = self.faults[suspicion.comparison].max(1) + comparison.substitution.unrelated;
+            let is_unchanged = context.site(suspicion.model).key == context.site(suspicion.suspect).key;
+            (
+                is_unchanged,
+                suspicion.support.total().cast_signed() - 2 * penalty.cast_signed(),
+                Reverse(comparison.distance),
+            )
         };
-        let proposers = known.proposers + 1;
-        if strength(&suspicion) > strength(known) {
-            *known = suspicion;
+        let proposers = existing.proposers + 1;
+        if strength(&suspicion) > strength(existing) {
+            *existing = suspicion;
         }
-        known.proposers = proposers;
+        existing.proposers = proposers;
     }
 
     /// Returns the suspicions that one comparison raises, and records how many of its predictions fail and which tokens
@@ -177,8 +182,10 @@ impl FileSuspicions {
             } else if prediction.alternatives.is_empty() {
                 continue;
             }
-            let is_kept = |other: &SitePair| *other != pair && other.iter().all(|&site| context.site(site).key == old);
-            let kept_beside = comparison.sites().filter(is_kept).count();
+            let is_unchanged = |other_pair: &SitePair| {
+                *other_pair != pair && other_pair.iter().all(|&site| context.site(site).key == old)
+            };
+            let kept_beside = comparison.sites().filter(is_unchanged).count();
             let suspicion = |expected, support| TwinSuspicion {
                 suspect,
                 expected,
@@ -197,7 +204,7 @@ impl FileSuspicions {
                     raised.push(suspicion(Some(SiteValue::from_slice(value)), *support));
                 }
             }
-            if raised[first..].iter().any(|one| one.support.is_direct()) && !faulty.contains(&old) {
+            if raised[first..].iter().any(|suspicion| suspicion.support.is_direct()) && !faulty.contains(&old) {
                 faulty.push(old);
             }
             if is_odd && raised.len() == first {

@@ -69,11 +69,15 @@ impl<'f, 't> SiteUsage<'f, 't> {
     pub(super) fn new(file: &'f FileFragments<'t>) -> Self {
         let summary = |fragment| {
             let (sites, start) = (file.sites_of(fragment), file.fragments[fragment].sites.start);
-            let key = sites.iter().enumerate().fold(0_u64, |sum, (at, site)| sum.wrapping_add(summand(at, site.key)));
-            let is_subject = |&at: &usize| {
-                sites[at].kind == SiteKind::Variable && sites.get(at + 1).is_none_or(|next| next.object.is_empty())
+            let key = sites
+                .iter()
+                .enumerate()
+                .fold(0_u64, |sum, (position, site)| sum.wrapping_add(summand(position, site.key)));
+            let is_subject = |&position: &usize| {
+                sites[position].kind == SiteKind::Variable
+                    && sites.get(position + 1).is_none_or(|next| next.object.is_empty())
             };
-            (key, (0..sites.len()).find(is_subject).map(|at| SiteId::new(start + at)))
+            (key, (0..sites.len()).find(is_subject).map(|position| SiteId::new(start + position)))
         };
         let summaries = file.fragments.indices().map(summary).collect();
         let settings = FxHashMap::with_capacity_and_hasher(3 * file.sites.len(), FxBuildHasher);
@@ -86,8 +90,8 @@ impl<'f, 't> SiteUsage<'f, 't> {
                 }
             }
             if site.kind == SiteKind::Indices {
-                for (at, &index) in site.value.iter().enumerate() {
-                    *usage.settings.entry(usage.index_key(site, at, index)).or_default() += 1;
+                for (position, &index) in site.value.iter().enumerate() {
+                    *usage.settings.entry(usage.index_key(site, position, index)).or_default() += 1;
                 }
             }
         }
@@ -134,15 +138,15 @@ impl<'f, 't> SiteUsage<'f, 't> {
     fn setting_key(&self, id: SiteId, value: u64, setting: SiteSetting) -> Option<u64> {
         let (site, fragment) = (&self.file.sites[id], self.file.owners[id]);
         let (sites, (statement, subject)) = (self.file.sites_of(fragment), self.summaries[fragment]);
-        let at = id.index() - self.file.fragments[fragment].sites.start;
-        let is_like = |other: &&TwinSite<'_>| other.kind == site.kind;
+        let position = id.index() - self.file.fragments[fragment].sites.start;
+        let is_like = |neighbour: &&TwinSite<'_>| neighbour.kind == site.kind;
         let surroundings = match setting {
             SiteSetting::Alone => 0,
             SiteSetting::Element => replaced(site.reference.element, site.reference.position, site.key, value),
             SiteSetting::Subject => self.file.sites[subject.filter(|&subject| subject != id)?].key,
-            SiteSetting::Previous => sites[..at].iter().rev().take(4).find(is_like)?.key,
-            SiteSetting::Next => sites[at + 1..].iter().take(4).find(is_like)?.key,
-            SiteSetting::Statement => key_of((at, replaced(statement, at, site.key, value))),
+            SiteSetting::Previous => sites[..position].iter().rev().take(4).find(is_like)?.key,
+            SiteSetting::Next => sites[position + 1..].iter().take(4).find(is_like)?.key,
+            SiteSetting::Statement => key_of((position, replaced(statement, position, site.key, value))),
         };
         Some(key_of((setting, surroundings, value)))
     }
@@ -153,15 +157,15 @@ impl<'f, 't> SiteUsage<'f, 't> {
         count.map_or(0, |count| count.saturating_sub(usize::from(value == self.file.sites[site].key)))
     }
 
-    fn index_key(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> u64 {
-        key_of((site.companion.map(|name| self.file.sites[name].key), at, index))
+    fn index_key(&self, site: &TwinSite<'_>, position: usize, index: OffsetIndex) -> u64 {
+        key_of((site.companion.map(|name| self.file.sites[name].key), position, index))
     }
 
     /// Returns how many other subscript lists of the same array, or bounds of the same loop variable, have `index` at
-    /// position `at`.
-    pub(super) fn index_occurrences(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> usize {
-        let count = self.settings.get(&self.index_key(site, at, index)).copied().unwrap_or(0);
-        count.saturating_sub(usize::from(site.value[at] == index))
+    /// position `position`.
+    pub(super) fn index_occurrences(&self, site: &TwinSite<'_>, position: usize, index: OffsetIndex) -> usize {
+        let count = self.settings.get(&self.index_key(site, position, index)).copied().unwrap_or(0);
+        count.saturating_sub(usize::from(site.value[position] == index))
     }
 
     /// Whether a value occurs anywhere in the file.

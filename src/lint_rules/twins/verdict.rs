@@ -44,9 +44,9 @@ pub(super) struct Accusation<'s> {
 
 /// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two tokens
 /// that disagree give only one finding: no token is both blamed in one finding and used as the original in another.
-pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions) -> Vec<Accusation<'s>> {
-    let weigh = |suspicion| Some((points(context, found, suspicion, NOTE_POINTS)?, suspicion));
-    let mut weighed: Vec<_> = found.suspicions.iter().filter_map(weigh).collect();
+pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, suspicions: &'s FileSuspicions) -> Vec<Accusation<'s>> {
+    let weigh = |suspicion| Some((points(context, suspicions, suspicion, NOTE_POINTS)?, suspicion));
+    let mut weighed: Vec<_> = suspicions.suspicions.iter().filter_map(weigh).collect();
     // Among equals, the later statement is usually the copy.
     weighed.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
     let mut by_suspect = FxHashMap::<_, Vec<_>>::default();
@@ -62,11 +62,12 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSusp
         }
         suspects.insert(suspect);
         models.insert(model);
-        let reasons = Vec::from_iter(shortfall(context, found, suspicion, points));
+        let reasons = Vec::from_iter(shortfall(context, suspicions, suspicion, points));
         let rivals =
             |site| by_suspect.get(&site).into_iter().flatten().filter(|rival| points - rival.0 < DECISIVE_LEAD);
         let is_undecided = rivals(model).next().is_some();
-        let is_contested = rivals(suspect).any(|&(_, other)| other.is_some() && *other != suspicion.expected);
+        let is_contested =
+            rivals(suspect).any(|&(_, rival_value)| rival_value.is_some() && *rival_value != suspicion.expected);
         accusations.push(Accusation { suspicion, reasons, is_undecided, is_contested });
     }
     for Accusation { suspicion, is_contested, .. } in &mut accusations {
@@ -80,23 +81,23 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSusp
 /// Returns whether a suspicion from a part of a file may be reported when the whole file is analysed.
 pub(super) fn deserves_full_analysis(
     context: &TwinContext<'_, '_>,
-    found: &FileSuspicions,
+    suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
 ) -> bool {
-    points(context, found, suspicion, PARTIAL_POINTS).is_some()
+    points(context, suspicions, suspicion, PARTIAL_POINTS).is_some()
 }
 
 /// Returns the score of a suspicion, unless it is below `minimum` or the correction makes no sense.
 fn points(
     context: &TwinContext<'_, '_>,
-    found: &FileSuspicions,
+    suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
     minimum: i32,
 ) -> Option<i32> {
     if moves_same_target(context, suspicion) {
         return None;
     }
-    let clues = measure(context, found, suspicion);
+    let clues = measure(context, suspicions, suspicion);
     tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
     let points = score(&clues);
     (points >= minimum && !changes_nothing(context, suspicion) && !repeats_term(context, suspicion)).then_some(points)
@@ -105,7 +106,7 @@ fn points(
 /// Returns the reason for which a score is too low for a warning, if it is.
 fn shortfall(
     context: &TwinContext<'_, '_>,
-    found: &FileSuspicions,
+    suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
     points: i32,
 ) -> Option<TwinReason> {
@@ -114,7 +115,8 @@ fn shortfall(
     }
     let suspect = context.site(suspicion.suspect);
     let is_scalar = suspect.companion.is_none() && suspect.kind != SiteKind::Indices;
-    (is_scalar && !found.is_in_series(suspicion) && points < PAIR_WARNING_POINTS).then_some(TwinReason::SharedScalar)
+    (is_scalar && !suspicions.is_in_series(suspicion) && points < PAIR_WARNING_POINTS)
+        .then_some(TwinReason::SharedScalar)
 }
 
 /// Turns warnings into notes where several findings together look deliberate: the same wrong name recurs in the same
@@ -133,10 +135,10 @@ fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusati
     }
     for Accusation { suspicion, reasons, .. } in accusations {
         let (suspect, key @ (_, _, expected)) = (context.site(suspicion.suspect), correction(suspicion));
-        let at = suspect.statement.index();
+        let statement_index = suspect.statement.index();
         if suspicion.corrects_bound(context) {
-            let mut nearby = at.saturating_sub(NEST_DEPTH)..=at + NEST_DEPTH;
-            if expected.is_some_and(|expected| nearby.any(|other| values.contains(&(other, expected)))) {
+            let mut nearby = statement_index.saturating_sub(NEST_DEPTH)..=statement_index + NEST_DEPTH;
+            if expected.is_some_and(|expected| nearby.any(|neighbour| values.contains(&(neighbour, expected)))) {
                 reasons.push(TwinReason::PermutedRanges);
             }
         } else if suspect.kind == SiteKind::Variable && corrections[&key].len() > 1 {

@@ -40,36 +40,39 @@ pub(super) fn finding<'a>(
         return None;
     }
     let effects = effects(tracker, variable, 0);
-    let changes = Vec::from_iter((0..effects.len()).filter(|&at| effects[at].is_change()));
+    let changes = Vec::from_iter((0..effects.len()).filter(|&position| effects[position].is_change()));
     if limits::exceeds!(changes.len(), MAX_CHANGES) {
         return None;
     }
     // Even a saved variable has no storage if no statement provides any.
     let is_never_set = variable.key.components.is_empty()
         && !(variable.symbol.is_dummy || tracker.opaque.contains(&variable.key.symbol))
-        && changes.iter().all(|&at| matches!(effects[at], StatusEffect::Releases(_)));
-    let cause_at = |at| if is_never_set { Some(StatusCause::Entry) } else { status(variable, &effects, &changes, at) };
-    let allocates = |at: usize| matches!(effects[at], StatusEffect::Allocates(_));
+        && changes.iter().all(|&position| matches!(effects[position], StatusEffect::Releases(_)));
+    let cause_at =
+        |position| if is_never_set { Some(StatusCause::Entry) } else { status(variable, &effects, &changes, position) };
+    let allocates = |position: usize| matches!(effects[position], StatusEffect::Allocates(_));
     let mut faults = variable.accesses.iter().enumerate().filter_map(|(position, &access)| {
         let has_demand = matches!(effects[position], StatusEffect::Uses | StatusEffect::Passes)
             || access.kind == AccessKind::Deallocate && access.variable == variable.key
             || allocates(position) && variable.symbol.is_allocatable;
         let cause = has_demand.then(|| cause_at(position))??;
         // The guard of dead code implies any other guard.
-        let is_fault = allocates(position) == matches!(cause, StatusCause::Access(at) if allocates(at))
+        let is_fault = allocates(position)
+            == matches!(cause, StatusCause::Access(cause_position) if allocates(cause_position))
             && !is_protected(variable, access)
             && !solver.is_impossible(std::slice::from_ref(&access.guard));
         is_fault.then_some((position, cause))
     });
     // The first fault is reported, unless it may be a placeholder and a certain fault has another cause.
     let first @ (_, first_cause) = faults.next()?;
-    let certain = std::iter::once(first).chain(faults).find(|&(at, _)| !matches!(effects[at], StatusEffect::Passes));
-    let (position, cause) = certain.filter(|&(_, cause)| cause != first_cause).unwrap_or(first);
+    let certain_fault =
+        std::iter::once(first).chain(faults).find(|&(position, _)| !matches!(effects[position], StatusEffect::Passes));
+    let (position, cause) = certain_fault.filter(|&(_, cause)| cause != first_cause).unwrap_or(first);
     let mut finding = report(variable, &effects, position, cause);
-    match certain {
+    match certain_fault {
         None => finding.lower(UndefinedReason::Placeholder),
-        Some((at, _)) if at != position => {
-            finding.cite(variable.location(variable.accesses[at].span), "also used here")
+        Some((certain_position, _)) if certain_position != position => {
+            finding.cite(variable.location(variable.accesses[certain_position].span), "also used here")
         }
         Some(_) => {}
     }
@@ -93,10 +96,11 @@ pub(super) fn undefined_inquiry(
     let calls = mentions.at(first.position).iter().map(|mention| mention.reference);
     let inquiries = calls.filter(|call| variable.is_intrinsic(statement, call, "associated"));
     let mut arguments = inquiries.filter_map(|call| call.arguments().next()?.expression());
-    let span = arguments.find(|it| as_reference(it) == Some(first.reference))?.span;
+    let span = arguments.find(|argument| as_reference(argument) == Some(first.reference))?.span;
     // In a loop, a condition may skip the inquiry until the pointer is set.
-    let is_first = |it: &StatementPoint| {
-        it.guard == Condition::True || it.guard != Condition::False && it.innermost.is_none() && unit.cycles.is_empty()
+    let is_first = |point: &StatementPoint| {
+        point.guard == Condition::True
+            || point.guard != Condition::False && point.innermost.is_none() && unit.cycles.is_empty()
     };
     (next.statement >= statement && unit.points(statement).first().is_some_and(is_first)).then(|| {
         let inquiry = DataAccess { statement, span, callee_read: None, ..next.clone() };
@@ -115,8 +119,8 @@ pub(super) fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) 
     let has_stat = matches!(tree.statements[access.statement].kind.executed(),
         StatementKind::Allocate { options, .. } | StatementKind::Deallocate { options, .. }
             if options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "stat"));
-    let tests_status = |tested| {
-        let value = unit.value(tested);
+    let tests_status = |symbolic_variable| {
+        let value = unit.value(symbolic_variable);
         let is_local = |key: &ArrayKey| {
             let symbol = variable.resolved.symbol(key.symbol);
             symbol.scope == variable.symbol.scope && !symbol.is_dummy
@@ -145,20 +149,21 @@ fn status(
     position: usize,
 ) -> Option<StatusCause> {
     let (unit, access) = (variable.unit, variable.accesses[position]);
-    let preceding: Vec<usize> = changes.iter().copied().filter(|&at| variable.may_precede(at, position)).collect();
-    let releases = |at: usize| matches!(effects[at], StatusEffect::Releases(_));
-    if variable.is_undefined_on_entry && preceding.iter().all(|&at| releases(at)) {
+    let preceding: Vec<usize> =
+        changes.iter().copied().filter(|&change| variable.may_precede(change, position)).collect();
+    let releases = |change: usize| matches!(effects[change], StatusEffect::Releases(_));
+    if variable.is_undefined_on_entry && preceding.iter().all(|&change| releases(change)) {
         return Some(StatusCause::Entry);
     }
-    let (before, after) = preceding.split_at(preceding.partition_point(|&at| at < position));
+    let (before, after) = preceding.split_at(preceding.partition_point(|&change| change < position));
     // An assignment leaves an allocated variable allocated.
-    let &latest = before.iter().rfind(|&&at| !matches!(effects[at], StatusEffect::Assigns))?;
+    let &latest = before.iter().rfind(|&&change| !matches!(effects[change], StatusEffect::Assigns))?;
     let is_set =
         matches!(effects[latest], StatusEffect::Allocates(_)) || releases(latest) && before.ends_with(&[latest]);
     let cause = variable.accesses[latest];
     // A later change lies between the two only if a loop repeats it without repeating the cause.
-    let intervenes = |&at: &usize| {
-        !unit.is_inside(cause.innermost, unit.common_loop(variable.accesses[at].innermost, access.innermost))
+    let intervenes = |&change: &usize| {
+        !unit.is_inside(cause.innermost, unit.common_loop(variable.accesses[change].innermost, access.innermost))
     };
     let is_replaced = |&(next, symbol): &(StatementId, SymbolId)| {
         symbol == variable.key.symbol
@@ -198,10 +203,10 @@ fn report(
     } else {
         (format!("'{name}' is allocated twice"), "already allocated", "allocated here")
     };
-    let blamed = if let StatusEffect::Allocates(allocation) = effects[position] { allocation } else { access };
-    let mut finding = variable.finding(&NOT_ALLOCATED, blamed, message, label);
+    let blamed_access = if let StatusEffect::Allocates(allocation) = effects[position] { allocation } else { access };
+    let mut finding = variable.finding(&NOT_ALLOCATED, blamed_access, message, label);
     finding.cite(variable.location(variable.accesses[cause].span), evidence);
-    if blamed.statement != access.statement {
+    if blamed_access.statement != access.statement {
         finding.cite(variable.location(access.span), "this call allocates it again");
     }
     finding

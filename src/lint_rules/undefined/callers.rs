@@ -35,12 +35,13 @@ pub(super) fn actual_argument<'t>(
 ) -> Option<(SymbolId, usize, &'t Argument)> {
     let (resolved, tree) = (file.procedures.resolved, file.procedures.tree);
     let StatementKind::Call { procedure } = tree.statements[access.statement].kind.executed() else { return None };
-    let [called] = procedure.parts.as_slice() else { return None };
+    let [callee] = procedure.parts.as_slice() else { return None };
     let mut arguments = procedure.arguments().enumerate();
-    let (position, actual) = arguments.find(|(_, it)| it.expression().is_some_and(|it| it.span == access.span))?;
+    let (position, actual) = arguments
+        .find(|(_, argument)| argument.expression().is_some_and(|expression| expression.span == access.span))?;
     // All arguments from one macro have the same span.
     let symbol =
-        resolved.symbol_at(access.statement, called.name.name).filter(|_| !tree.is_from_macro(access.statement))?;
+        resolved.symbol_at(access.statement, callee.name.name).filter(|_| !tree.is_from_macro(access.statement))?;
     Some((symbol, position, actual))
 }
 

@@ -52,7 +52,11 @@ fn variables_of(condition: &Condition) -> Vec<SymbolicVariable> {
 
 /// Returns the Fortran variables that a condition mentions, other than loop counters.
 fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey> {
-    let is_counter = |symbol| unit.loops.iter().any(|one| one.counter.as_ref().is_some_and(|own| own.symbol == symbol));
+    let is_counter = |symbol| {
+        unit.loops
+            .iter()
+            .any(|access_loop| access_loop.counter.as_ref().is_some_and(|counter| counter.symbol == symbol))
+    };
     let mut operands = Vec::new();
     for key in variables_of(test).into_iter().flat_map(|variable| &unit.value(variable).operands) {
         if !operands.contains(&key) && !is_counter(key.symbol) {
@@ -65,7 +69,7 @@ fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey
 /// Tests whether a read seems independent of `test`, that is, nothing suggests that the test holds whenever the read is
 /// executed.
 fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, read: &DataAccess) -> bool {
-    let tested = variables_of(test);
+    let tested_variables = variables_of(test);
     let operands = operands_of(unit, test);
     let is_related = |condition: &Condition| {
         condition.any_place(&mut |variable| unit.value(variable).operands.iter().any(|key| operands.contains(&key)))
@@ -77,9 +81,11 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
         ValueOrigin::Counter | ValueOrigin::Control => false,
     };
     // Any value that the unit computes may record the outcome of the test.
-    let is_on_inputs = |own: &Condition| {
-        write.guard.evidently_implies(own)
-            || variables_of(own).iter().all(|&one| matches!(unit.value(one).origin, ValueOrigin::Entry(_)))
+    let is_on_inputs = |conjunct: &Condition| {
+        write.guard.evidently_implies(conjunct)
+            || variables_of(conjunct)
+                .iter()
+                .all(|&variable| matches!(unit.value(variable).origin, ValueOrigin::Entry(_)))
     };
     let may_stop = |(statement, guard): &(StatementId, Condition)| {
         *statement < read.statement && is_related(guard) && !guard.evidently_implies(test)
@@ -90,9 +96,9 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
         matches!(subscript, AccessSubscript::Index(index)
             if unit.counters_in(index).any(|(counter, ..)| !unit.is_fixed_in(counter, common)))
     };
-    let is_search =
-        !tested.iter().all(|&one| unit.is_fixed_in(one, common)) && !write.subscripts.iter().any(has_own_element);
-    tested.iter().all(is_on_data)
+    let is_search = !tested_variables.iter().all(|&variable| unit.is_fixed_in(variable, common))
+        && !write.subscripts.iter().any(has_own_element);
+    tested_variables.iter().all(is_on_data)
         && !operands.is_empty()
         && !is_search
         && !is_related(&unit.domain(read))
@@ -106,11 +112,13 @@ fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, 
         let names = [variable.resolved.symbol(key.symbol).name].into_iter().chain(key.components.iter().copied());
         names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%")
     };
-    let tested: Vec<String> = operands_of(unit, test).into_iter().take(2).map(full_name).collect();
-    let message =
-        format!("'{name}' is defined only under a test of '{}', but is read without that test", tested.join("' and '"));
+    let tested_names: Vec<String> = operands_of(unit, test).into_iter().take(2).map(full_name).collect();
+    let message = format!(
+        "'{name}' is defined only under a test of '{}', but is read without that test",
+        tested_names.join("' and '")
+    );
     let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, message, "may have no value here");
-    tested.iter().for_each(|name| finding.concerns(name));
+    tested_names.iter().for_each(|name| finding.concerns(name));
     finding.cite(variable.location(write.span), "defined here");
     finding.help(format!("give '{name}' a value before the test, or read it under the same test"));
     finding

@@ -61,7 +61,8 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
     }
     let mut note = None;
     for (position, &read) in variable.accesses.iter().enumerate().filter(|(_, read)| read.kind == AccessKind::Read) {
-        let subscripts = read.subscripts.iter().zip(declared).map(|(own, bounds)| with_bounds(own, bounds)).collect();
+        let subscripts =
+            read.subscripts.iter().zip(declared).map(|(subscript, bounds)| with_bounds(subscript, bounds)).collect();
         let writes = variable.preceding_writes(position).collect();
         match (ArrayRead { variable, position, read, subscripts, declared, writes }).check(solver) {
             Some(_) if variable.idle_copy(read).is_some() => {}
@@ -95,20 +96,21 @@ fn ordered(lower: Option<&Term>, upper: Option<&Term>, margin: i64) -> Condition
 impl<'a> ArrayRead<'_, 'a> {
     fn check(&self, solver: &mut ConditionSolver) -> Option<Finding> {
         let shortfalls = self.shortfalls()?;
-        let mut choices: Vec<Vec<Shortfall<'a>>> = shortfalls.iter().map(|&one| vec![one]).collect();
-        for (index, &one) in shortfalls.iter().enumerate() {
-            let crossing = shortfalls[index + 1..].iter().filter(|other| other.dimension != one.dimension);
-            choices.extend(crossing.map(|&other| vec![one, other]));
+        let mut choices: Vec<Vec<Shortfall<'a>>> = shortfalls.iter().map(|&shortfall| vec![shortfall]).collect();
+        for (index, &first) in shortfalls.iter().enumerate() {
+            let crossing = shortfalls[index + 1..].iter().filter(|candidate| candidate.dimension != first.dimension);
+            choices.extend(crossing.map(|&second| vec![first, second]));
         }
         choices.iter().find_map(|choice| {
             let face = self.face(choice)?;
             let premise = self.premise(&face, choice[0].write);
             let mut writes = self.writes.iter();
-            let is_undefined = writes.all(|&(at, write)| self.cannot_define(&face, &premise, at, write, solver))
+            let is_undefined = writes
+                .all(|&(position, write)| self.cannot_define(&face, &premise, position, write, solver))
                 && self.may_run(choice[0].write, &premise, solver);
-            let doubts = is_undefined.then(|| self.doubts(&face, &premise, solver))??;
+            let reasons = is_undefined.then(|| self.doubts(&face, &premise, solver))??;
             let mut finding = self.report(&face, choice[0]);
-            doubts.into_iter().for_each(|doubt| finding.lower(doubt));
+            reasons.into_iter().for_each(|reason| finding.lower(reason));
             if choice.iter().any(|&shortfall| self.may_fill_as_vector(shortfall)) {
                 finding.lower(UndefinedReason::FilledAsVector);
             }
@@ -123,7 +125,7 @@ impl<'a> ArrayRead<'_, 'a> {
         let AccessSubscript::Index(index) = &subscripts[0] else { return false };
         let Some(last) = unit.hull(&subscripts[0], None).upper.filter(|last| last != index) else { return false };
         let may_exceed = |limit: &Term| last.distance_from(limit).is_none_or(|excess| excess > 0);
-        let is_at_start = |at: usize| ends(&subscripts[at]).1 == self.declared[at].lower.as_ref();
+        let is_at_start = |dimension: usize| ends(&subscripts[dimension]).1 == self.declared[dimension].lower.as_ref();
         shortfall.dimension > 0
             && (1..=shortfall.dimension).all(is_at_start)
             && self.declared[0].upper.as_ref().is_some_and(may_exceed)
@@ -132,7 +134,8 @@ impl<'a> ArrayRead<'_, 'a> {
 
     /// Returns whether the assumed sizes allow a write to run. They do not if it belongs to a case such as `n == 3`.
     fn may_run(&self, write: &DataAccess, premise: &Condition, solver: &mut ConditionSolver) -> bool {
-        let is_fixed = |test: &&Condition| !test.any_place(&mut |place| !self.variable.unit.is_fixed_in(place, None));
+        let is_fixed =
+            |test: &&Condition| !test.any_place(&mut |variable| !self.variable.unit.is_fixed_in(variable, None));
         let fixed = Condition::all(write.guard.conjuncts().iter().filter(is_fixed).cloned());
         fixed == Condition::True || !solver.is_impossible(&[premise.clone(), fixed])
     }
@@ -145,33 +148,37 @@ impl<'a> ArrayRead<'_, 'a> {
             access.subscripts.len() == self.declared.len() && unit.cycle_around(access.statement).is_none()
         };
         is_regular(self.read).then_some(())?;
-        let mut found: Vec<Shortfall<'a>> = Vec::new();
+        let mut shortfalls: Vec<Shortfall<'a>> = Vec::new();
         for &(position, write) in &self.writes {
             is_regular(write).then_some(())?;
             let common = unit.common_loop(self.read.innermost, write.innermost);
-            let mut covers = position < self.position;
-            for (dimension, (read, written)) in self.subscripts.iter().zip(&write.subscripts).enumerate() {
-                let (needed, defined) = (unit.hull(read, common), unit.hull(written, common));
+            let mut is_covered = position < self.position;
+            for (dimension, (read, write_subscript)) in self.subscripts.iter().zip(&write.subscripts).enumerate() {
+                let (read_range, defined) = (unit.hull(read, common), unit.hull(write_subscript, common));
                 for (is_upper, outer, inner, bound) in [
-                    (false, &defined.lower, &needed.lower, ends(written).0),
-                    (true, &needed.upper, &defined.upper, ends(written).1),
+                    (false, &defined.lower, &read_range.lower, ends(write_subscript).0),
+                    (true, &read_range.upper, &defined.upper, ends(write_subscript).1),
                 ] {
-                    let distance = outer.as_ref().zip(inner.as_ref()).and_then(|(one, other)| one.distance_from(other));
-                    covers &= bound.is_none() || distance.is_some_and(|distance| distance <= 0);
+                    let distance =
+                        outer.as_ref().zip(inner.as_ref()).and_then(|(outer, inner)| outer.distance_from(inner));
+                    is_covered &= bound.is_none() || distance.is_some_and(|distance| distance <= 0);
                     let Some(distance) = distance.filter(|&distance| distance > 0) else { continue };
                     let shortfall = Shortfall { dimension, is_upper, distance, write };
-                    match found.iter_mut().find(|known| (known.dimension, known.is_upper) == (dimension, is_upper)) {
-                        Some(known) if distance < known.distance => *known = shortfall,
+                    match shortfalls
+                        .iter_mut()
+                        .find(|shortfall| (shortfall.dimension, shortfall.is_upper) == (dimension, is_upper))
+                    {
+                        Some(smallest) if distance < smallest.distance => *smallest = shortfall,
                         Some(_) => {}
-                        None => found.push(shortfall),
+                        None => shortfalls.push(shortfall),
                     }
                 }
             }
-            if covers {
+            if is_covered {
                 return None;
             }
         }
-        Some(found)
+        Some(shortfalls)
     }
 
     /// Returns the executions of the read that access the given ends of the array's dimensions, if the loops are known
@@ -243,12 +250,12 @@ impl<'a> ArrayRead<'_, 'a> {
     ) -> bool {
         let unit = self.variable.unit;
         let mut is_impossible = |shared: Option<AccessLoopId>, order: Condition| {
-            let moved = unit.other_execution(shared);
+            let renaming = unit.other_execution(shared);
             let mut parts = vec![premise.clone(), self.read.guard.clone(), order];
-            parts.extend(unit.domain(write).substitute(&moved));
-            for (read, written) in face.subscripts.iter().zip(&write.subscripts) {
-                let (lower, upper) = ends(written);
-                let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &moved));
+            parts.extend(unit.domain(write).substitute(&renaming));
+            for (read, write_subscript) in face.subscripts.iter().zip(&write.subscripts) {
+                let (lower, upper) = ends(write_subscript);
+                let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &renaming));
                 let (first, last) = ends(read);
                 parts.extend([ordered(lower.as_ref(), last, 0), ordered(first, upper.as_ref(), 0)]);
                 parts.push(ordered(lower.as_ref(), upper.as_ref(), 0));
@@ -259,8 +266,13 @@ impl<'a> ArrayRead<'_, 'a> {
         (position > self.position || is_impossible(common, Condition::True))
             && unit.chain(common).all(|id| {
                 let order = unit.loops[id].counter.as_ref().and_then(|counter| {
-                    let (now, then) = (place_term(counter.variable), place_term(unit.twin(counter.variable)));
-                    if counter.step? > 0 { Condition::less(&then, &now) } else { Condition::less(&now, &then) }
+                    let (read_iteration, write_iteration) =
+                        (place_term(counter.variable), place_term(unit.twin(counter.variable)));
+                    if counter.step? > 0 {
+                        Condition::less(&write_iteration, &read_iteration)
+                    } else {
+                        Condition::less(&read_iteration, &write_iteration)
+                    }
                 });
                 is_impossible(unit.loops[id].parent, order.unwrap_or(Condition::True))
             })
@@ -308,7 +320,7 @@ impl<'a> ArrayRead<'_, 'a> {
             is_masked |= has_data;
         }
         // Whole-array operations often run over a halo whose results nothing uses.
-        let is_whole = self.subscripts != self.read.subscripts;
+        let is_whole_dimension = self.subscripts != self.read.subscripts;
         // An undefined element does no harm in a copy of the array, whose users may skip that element. Nor does it in a
         // scalar that saves an element for the next iteration of a recurrence.
         let is_recurrence = self.read.innermost.is_some()
@@ -319,12 +331,12 @@ impl<'a> ArrayRead<'_, 'a> {
                 && (target.shape.is_some() || is_recurrence)
                 && !(target.is_dummy || target.use_associated || target.in_common)
         });
-        let doubts = [
+        let reasons = [
             is_masked.then_some(UndefinedReason::MaskedElements),
-            is_whole.then_some(UndefinedReason::WholeDimension),
+            is_whole_dimension.then_some(UndefinedReason::WholeDimension),
             is_copy.then_some(UndefinedReason::OnlyCopied),
         ];
-        Some(doubts.into_iter().flatten().collect())
+        Some(reasons.into_iter().flatten().collect())
     }
 
     fn report(&self, face: &ReadFace, shortfall: Shortfall<'_>) -> Finding {
@@ -332,7 +344,7 @@ impl<'a> ArrayRead<'_, 'a> {
         let name = variable.name(self.read);
         let fixed_value = |symbolic| {
             let is_counter =
-                |id: AccessLoopId| unit.loops[id].counter.as_ref().is_some_and(|one| one.variable == symbolic);
+                |id: AccessLoopId| unit.loops[id].counter.as_ref().is_some_and(|counter| counter.variable == symbolic);
             face.fixed.iter().find(|(id, _)| is_counter(*id)).map(|(_, value)| value.clone())
         };
         let text = |subscripts: &[AccessSubscript], replace: &dyn Fn(&Term) -> Option<Term>| {

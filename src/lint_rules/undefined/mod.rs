@@ -61,12 +61,13 @@ impl Family for Undefined {
         let in_any_build = LazyCell::new(|| Tracker::new(view, context.accesses_in_any_build()));
         let answers: Arc<SharedAnswers> = Arc::default();
         let mut findings = module_data::findings(context);
-        for procedure in context.procedures().filter(|it| !it.repeats_primary()) {
+        for procedure in context.procedures().filter(|procedure| !procedure.repeats_primary()) {
             let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
             let (unit, mut variables) = (procedure.id, tracker.variables(procedure.id));
             variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
-            for parts in variables.chunk_by(|one, next| one.key.symbol == next.key.symbol) {
-                if let Some((finding, test)) = parts.iter().find_map(|it| allocation::undefined_inquiry(procedure, it))
+            for parts in variables.chunk_by(|previous, next| previous.key.symbol == next.key.symbol) {
+                if let Some((finding, test)) =
+                    parts.iter().find_map(|variable| allocation::undefined_inquiry(procedure, variable))
                 {
                     findings.push(finding);
                     // A harmless test must not hide a later fault.
@@ -74,12 +75,16 @@ impl Family for Undefined {
                         continue;
                     }
                 }
-                let found = parts.iter().filter_map(|it| Some((it, check(&tracker, it, &mut solver)?)));
-                let first = found.min_by_key(|(_, it)| (Reverse(it.severity), it.location.clone()));
+                let candidates =
+                    parts.iter().filter_map(|variable| Some((variable, check(&tracker, variable, &mut solver)?)));
+                let first = candidates.min_by_key(|(_, finding)| (Reverse(finding.severity), finding.location.clone()));
                 let Some((variable, mut finding)) = first else { continue };
                 let mut is_confirmed = || {
                     let general = in_any_build.track(unit, &variable.key);
-                    general.and_then(|it| check(&in_any_build, &it, &mut solver)).as_ref().is_some_and(is_certain)
+                    general
+                        .and_then(|general_variable| check(&in_any_build, &general_variable, &mut solver))
+                        .as_ref()
+                        .is_some_and(is_certain)
                 };
                 if is_certain(&finding) && variable.has_dead_definition() {
                     finding.lower(UndefinedReason::DeadDefinition);
@@ -98,7 +103,7 @@ impl Family for Undefined {
 /// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an
 /// implicitly typed variable.
 fn is_switch(view: &FileView<'_>, name: &str) -> bool {
-    view.configuration().overrides.iter().any(|one| one.name.eq_ignore_ascii_case(name))
+    view.configuration().overrides.iter().any(|setting| setting.name.eq_ignore_ascii_case(name))
 }
 
 fn is_certain(finding: &Finding) -> bool {

@@ -30,14 +30,15 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
     let is_inside = |unit: &UnitId| (first..=last).contains(&tree.units[*unit].first);
     let units: Vec<UnitId> = tree.units.indices().filter(is_inside).collect();
     // A submodule can define the private variables of its ancestor.
-    let is_separate = |unit: &UnitId| tree.subprogram(*unit).is_some_and(|own| own.prefixes.contains(&Prefix::Module));
+    let is_separate =
+        |unit: &UnitId| tree.subprogram(*unit).is_some_and(|subprogram| subprogram.prefixes.contains(&Prefix::Module));
     if unset.is_empty() || units.iter().any(is_separate) {
         return Vec::new();
     }
     for unit in units.iter().map(|&unit| file.unit(unit)) {
-        let written =
+        let written_symbols =
             unit.accesses.iter().filter(|access| access.kind.may_write()).map(|access| &access.variable.symbol);
-        for symbol in written.chain(&unit.escaped) {
+        for symbol in written_symbols.chain(&unit.escaped) {
             unset.remove(symbol);
         }
         if unset.is_empty() {

@@ -29,16 +29,16 @@ pub(super) fn finding(
     variable: &TrackedVariable<'_>,
     selection: ReadSelection,
 ) -> Option<Finding> {
-    let mut passed = None;
+    let mut passed_access = None;
     let is_never_allocated = variable.symbol.is_allocatable
         && variable.writes.is_empty()
-        && variable.accesses.iter().all(|it| it.kind != AccessKind::Allocate);
+        && variable.accesses.iter().all(|access| access.kind != AccessKind::Allocate);
     for (position, &access) in variable.accesses.iter().enumerate() {
         if access.kind.may_write() && access.guard == Condition::True && !is_update(variable, position) {
             break;
         }
-        let is_harmless = |(write, written): (usize, &DataAccess)| {
-            let is_selected = selection == ReadSelection::All || written.subscripts == access.subscripts;
+        let is_harmless = |(write, write_access): (usize, &DataAccess)| {
+            let is_selected = selection == ReadSelection::All || write_access.subscripts == access.subscripts;
             is_update(variable, write) || is_selected && always_follows(variable, position, write)
         };
         // Under `if (allocated(a))`, an array that nothing allocates is not read.
@@ -50,11 +50,11 @@ pub(super) fn finding(
             return Some(report(tracker, variable, access));
         }
         let is_also_written = |&write: &usize| variable.accesses[write].statement == access.statement;
-        if passed.is_none() && !variable.writes.iter().any(is_also_written) {
-            passed = Some(access);
+        if passed_access.is_none() && !variable.writes.iter().any(is_also_written) {
+            passed_access = Some(access);
         }
     }
-    passed.map(|access| report(tracker, variable, access))
+    passed_access.map(|access| report(tracker, variable, access))
 }
 
 /// Tests whether a write needs the previous value of the same elements, as `s = s + x` does. Such a write cannot be the
@@ -75,7 +75,8 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
     // A loop or section whose bounds vary may be empty at first.
     let has_fixed_loops = unit.chain(read.innermost).take_while(|&id| Some(id) != common).all(|id| {
         let counter = unit.loops[id].counter.as_ref();
-        counter.is_some_and(|one| unit.is_fixed_term(&one.first, None) && unit.is_fixed_term(&one.limit, None))
+        counter
+            .is_some_and(|counter| unit.is_fixed_term(&counter.first, None) && unit.is_fixed_term(&counter.limit, None))
     });
     let has_fixed_extents = read.subscripts.iter().all(|subscript| match subscript {
         AccessSubscript::Index(_) => true,
@@ -94,7 +95,8 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
 /// Tests whether a read is a substring in an assignment to the same string, as in `s = s(1:n)//word`. A substring with
 /// a variable end is usually empty at first.
 fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
-    let is_string = variable.symbol.is_scalar_variable() && variable.symbol.type_.is_some_and(|it| it.is_character());
+    let is_string = variable.symbol.is_scalar_variable()
+        && variable.symbol.type_.is_some_and(|symbol_type| symbol_type.is_character());
     let (tree, mut has_variable_end) = (variable.tree, false);
     walk_expressions(&tree.names, &tree.statements[read.statement].kind, &mut |expression| {
         if expression.span == read.span
@@ -114,15 +116,16 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
 /// fill the whole structure.
 fn is_filled_as_block(variable: &TrackedVariable<'_>) -> bool {
     let (resolved, names, key) = (variable.resolved, &variable.tree.names, &variable.key);
-    let starts_block = |passed: &ArrayKey| {
-        let shared = passed.components.iter().zip(&key.components).take_while(|(one, other)| one == other).count();
+    let starts_block = |argument: &ArrayKey| {
+        let shared = argument.components.iter().zip(&key.components).take_while(|(left, right)| left == right).count();
         let component_type = |outer, &name| resolved.component(outer, names.text(name))?.type_?.derived();
         let root = resolved.symbol(key.symbol).type_?.derived()?;
         let block = resolved.derived_type(key.components[..shared].iter().try_fold(root, component_type)?)?;
-        Some(block.components.first()?.name == names.text(*passed.components.get(shared)?))
+        Some(block.components.first()?.name == names.text(*argument.components.get(shared)?))
     };
-    let mut passed = variable.unit.accesses.iter().filter(|it| it.is_by_callee && it.kind == AccessKind::MayWrite);
-    passed.any(|it| it.variable.symbol == key.symbol && starts_block(&it.variable) == Some(true))
+    let mut arguments =
+        variable.unit.accesses.iter().filter(|access| access.is_by_callee && access.kind == AccessKind::MayWrite);
+    arguments.any(|argument| argument.variable.symbol == key.symbol && starts_block(&argument.variable) == Some(true))
 }
 
 /// Returns the strongest reason to lower the finding on a read.
@@ -157,8 +160,8 @@ fn report(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &Data
     };
     let message = format!("'{name}' is {usage} before anything defines it");
     let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
-    if let Some(doubt) = doubt(tracker, variable, read) {
-        finding.lower(doubt);
+    if let Some(reason) = doubt(tracker, variable, read) {
+        finding.lower(reason);
     }
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);
     if let Some(write) = variable.skipped_definition().filter(|write| write.statement < read.statement) {

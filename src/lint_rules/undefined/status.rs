@@ -81,7 +81,7 @@ fn own_effect<'a>(
         (AccessKind::MayWrite, StatementKind::PointerAssignment { target, value })
             if target.parts[0].name.span.start == access.span.start =>
         {
-            let is_null = as_reference(value).is_some_and(|it| calls(it, "null"));
+            let is_null = as_reference(value).is_some_and(|reference| calls(reference, "null"));
             if is_null { StatusEffect::Releases("'=> NULL()'") } else { StatusEffect::Unknown }
         }
         _ if has_subscripts(variable, access) => StatusEffect::Uses,
@@ -117,13 +117,13 @@ fn own_effect<'a>(
 
 /// Tests whether an access names only an element, section or substring of its variable.
 fn has_subscripts(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
-    let (tree, mut is_whole) = (variable.tree, access.is_whole);
-    if !is_whole {
+    let (tree, mut is_whole_variable) = (variable.tree, access.is_whole);
+    if !is_whole_variable {
         walk_references(&tree.names, &tree.statements[access.statement].kind, &mut |reference, _| {
-            is_whole |= reference.parts.iter().any(|part| part.name.span.end == access.span.end);
+            is_whole_variable |= reference.parts.iter().any(|part| part.name.span.end == access.span.end);
         });
     }
-    !is_whole
+    !is_whole_variable
 }
 
 /// Returns the attributes of the dummy argument to which a CALL passes a variable. With an implicit interface, it
@@ -150,21 +150,23 @@ fn callee_effect<'a>(
     let (callee, symbol) = receiver(tracker.file, access).filter(|_| !limits::exceeds!(depth, MAX_CALL_DEPTH))?;
     let components = variable.key.components[access.variable.components.len()..].to_vec();
     let key = ArrayKey { symbol, components };
-    if let Some(&known) = tracker.summaries.borrow().get(&(key.clone(), depth)) {
-        return Some(known);
+    if let Some(&cached_effect) = tracker.summaries.borrow().get(&(key.clone(), depth)) {
+        return Some(cached_effect);
     }
-    let dummy =
-        tracker.track(callee, &key).filter(|it| it.symbol.intent != Some(Intent::Out) && !it.symbol.is_value)?;
-    let all = dummy.accesses.iter().zip(effects(tracker, &dummy, depth + 1));
-    let mut changes = Vec::from_iter(all.filter(|(_, effect)| effect.is_change()));
+    let dummy = tracker
+        .track(callee, &key)
+        .filter(|dummy| dummy.symbol.intent != Some(Intent::Out) && !dummy.symbol.is_value)?;
+    let access_effects = dummy.accesses.iter().zip(effects(tracker, &dummy, depth + 1));
+    let mut changes = Vec::from_iter(access_effects.filter(|(_, effect)| effect.is_change()));
     // An assignment leaves an allocated variable allocated.
     changes
         .dedup_by(|(_, next), (_, first)| matches!((first, next), (StatusEffect::Allocates(_), StatusEffect::Assigns)));
-    let is_certain =
-        |it: &DataAccess| it.guard == Condition::True && it.innermost.is_none() && !is_protected(&dummy, it);
+    let is_certain = |access: &DataAccess| {
+        access.guard == Condition::True && access.innermost.is_none() && !is_protected(&dummy, access)
+    };
     let effect = match changes[..] {
         [] => StatusEffect::Ignores,
-        [(only, effect)] if is_certain(only) => effect,
+        [(change, effect)] if is_certain(change) => effect,
         _ => StatusEffect::Unknown,
     };
     tracker.summaries.borrow_mut().insert((key, depth), effect);

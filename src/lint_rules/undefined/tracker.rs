@@ -42,7 +42,8 @@ fn is_opaque(tree: &Tree, kind: &StatementKind) -> bool {
     let StatementKind::TypeDeclaration(declaration) = kind else {
         return matches!(kind, StatementKind::Records(_) | StatementKind::ProcedureDeclaration { .. });
     };
-    let is_null = |target| as_reference(target).is_some_and(|it| tree.names.text(it.parts[0].name.name) == "null");
+    let is_null =
+        |target| as_reference(target).is_some_and(|reference| tree.names.text(reference.parts[0].name.name) == "null");
     let mut values = declaration.entities.iter().filter_map(|entity| entity.initial.as_deref());
     matches!(declaration.type_spec.kind, TypeSpecKind::Derived(_, Some(_)) | TypeSpecKind::Class(_, Some(_)))
         || values.any(|value| matches!(value, Initializer::Pointer(target) if !is_null(target)))
@@ -51,7 +52,9 @@ fn is_opaque(tree: &Tree, kind: &StatementKind) -> bool {
 impl<'a, 't> Tracker<'a, 't> {
     pub(super) fn new(view: &'a FileView<'t>, file: &'a FileAccesses<'t>) -> Self {
         let (tree, mut opaque) = (view.tree(), FxHashSet::default());
-        for (id, statement) in tree.statements.iter_enumerated().filter(|(_, it)| is_opaque(tree, &it.kind)) {
+        for (id, statement) in
+            tree.statements.iter_enumerated().filter(|(_, statement)| is_opaque(tree, &statement.kind))
+        {
             opaque.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
         }
         let units = tree.units.iter().map(|_| OnceCell::new()).collect();
@@ -78,17 +81,19 @@ impl<'a, 't> Tracker<'a, 't> {
 
     /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.
     fn may_lack_header(&self, id: UnitId) -> bool {
-        let (tree, mut own) = (self.view.tree(), self.file.procedures.statements(id).iter());
+        let (tree, mut statements) = (self.view.tree(), self.file.procedures.statements(id).iter());
         tree.units[id].opening.is_none()
             && (tree.is_fragment(id)
                 || !self.sees_all_text()
-                || own.any(|&it| matches!(tree.statements[it].kind.executed(), StatementKind::Return(_)))
+                || statements
+                    .any(|&statement| matches!(tree.statements[statement].kind.executed(), StatementKind::Return(_)))
                 || self.is_included())
     }
 
     /// Tests whether a unit without a host in this file may have one in another file.
     pub(super) fn may_lack_host(&self, id: UnitId) -> bool {
-        let unset = self.own_accesses(id).iter().filter(|(_, all)| !all.iter().any(|it| it.kind.may_write()));
+        let unset =
+            self.own_accesses(id).iter().filter(|(_, accesses)| !accesses.iter().any(|access| access.kind.may_write()));
         let mut unknown = unset.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declared.is_none());
         unknown.nth(MAX_UNKNOWN_NAMES).is_some() || self.is_included()
     }
@@ -96,15 +101,15 @@ impl<'a, 't> Tracker<'a, 't> {
     fn own_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
         self.units[id].get_or_init(|| {
             let (file, unit, bounds) = (self.file, self.file.unit(id), &self.view.tree().units[id]);
-            let mut own: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
+            let mut accesses_by_symbol: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
             if unit.has_entry || self.may_lack_header(id) {
-                return own;
+                return accesses_by_symbol;
             }
             for access in unit.accesses.iter().filter(|access| !is_dead(unit, access)) {
-                own.entry(access.variable.symbol).or_default().push(access);
+                accesses_by_symbol.entry(access.variable.symbol).or_default().push(access);
             }
             let changed_inside = file.changed_inside(id);
-            own.retain(|key, _| {
+            accesses_by_symbol.retain(|key, _| {
                 let symbol = self.view.names().symbol(*key);
                 file.procedures.is_local(id, symbol)
                     && matches!(symbol.kind, SymbolKind::Variable)
@@ -112,7 +117,7 @@ impl<'a, 't> Tracker<'a, 't> {
                     && !(unit.escaped.contains(key) || changed_inside.contains(key))
                     && !file.hidden.may_hide(symbol.name, bounds.first, bounds.last)
             });
-            own
+            accesses_by_symbol
         })
     }
 
@@ -123,15 +128,15 @@ impl<'a, 't> Tracker<'a, 't> {
         for (&symbol, accesses) in self.own_accesses(id) {
             keys.insert(ArrayKey { symbol, components: Vec::new() });
             let root = self.view.names().symbol(symbol);
-            if root.type_.is_none_or(|it| it.derived().is_none()) || root.intent == Some(Intent::In) {
+            if root.type_.is_none_or(|symbol_type| symbol_type.derived().is_none()) || root.intent == Some(Intent::In) {
                 continue;
             }
             keys.extend(accesses.iter().map(|access| access.variable.clone()));
-            let passed = accesses.iter().filter(|it| it.is_whole && it.kind.may_write());
-            for (callee, dummy) in BTreeSet::from_iter(passed.filter_map(|it| receiver(self.file, it))) {
+            let arguments = accesses.iter().filter(|access| access.is_whole && access.kind.may_write());
+            for (callee, dummy) in BTreeSet::from_iter(arguments.filter_map(|argument| receiver(self.file, argument))) {
                 let inner = self.own_accesses(callee).get(&dummy).into_iter().flatten();
-                let allocated = inner.filter(|it| it.kind == AccessKind::Allocate);
-                keys.extend(allocated.map(|it| ArrayKey { symbol, ..it.variable.clone() }));
+                let allocated = inner.filter(|access| access.kind == AccessKind::Allocate);
+                keys.extend(allocated.map(|allocation| ArrayKey { symbol, ..allocation.variable.clone() }));
             }
         }
         keys.iter().filter_map(|key| self.track(id, key)).collect()
@@ -139,13 +144,14 @@ impl<'a, 't> Tracker<'a, 't> {
 
     /// Returns a variable or component with its accesses in a unit, if the rules can check it.
     pub(super) fn track(&self, id: UnitId, key: &ArrayKey) -> Option<TrackedVariable<'a>> {
-        let (all, mut variable) = (self.own_accesses(id).get(&key.symbol)?, TrackedVariable::new(self.file, id, key));
+        let (accesses, mut variable) =
+            (self.own_accesses(id).get(&key.symbol)?, TrackedVariable::new(self.file, id, key));
         let symbol = &mut variable.symbol;
         for &name in &key.components {
             let name = variable.tree.names.text(name);
             let (component, owner) = variable.resolved.component_with_owner(symbol.type_?.derived()?, name)?;
             let is_unknown = self.opaque.contains(&key.symbol) || owner.is_open || component.is_procedure;
-            if is_unknown || symbol.is_pointer || symbol.is_target || limits::exceeds!(all.len(), MAX_ACCESSES) {
+            if is_unknown || symbol.is_pointer || symbol.is_target || limits::exceeds!(accesses.len(), MAX_ACCESSES) {
                 return None;
             }
             variable.is_in_array |= symbol.shape.is_some();
@@ -160,7 +166,7 @@ impl<'a, 't> Tracker<'a, 't> {
         if !(variable.is_undefined_on_entry || symbol.is_allocatable || symbol.is_pointer) {
             return None;
         }
-        for &access in all {
+        for &access in accesses {
             let path = &access.variable.components;
             if path.starts_with(&key.components) || key.components.starts_with(path) && access.kind.may_change() {
                 if access.kind.may_write() {

@@ -50,7 +50,9 @@ pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
 }
 
 pub(super) fn has_intrinsic_type(symbol: &Symbol) -> bool {
-    symbol.type_.is_some_and(|it| it.derived().is_none() && !matches!(it.base, BaseType::Unknown | BaseType::Unlimited))
+    symbol.type_.is_some_and(|symbol_type| {
+        symbol_type.derived().is_none() && !matches!(symbol_type.base, BaseType::Unknown | BaseType::Unlimited)
+    })
 }
 
 impl<'a> TrackedVariable<'a> {
@@ -81,8 +83,8 @@ impl<'a> TrackedVariable<'a> {
     pub(super) fn may_precede(&self, first: usize, second: usize) -> bool {
         let (unit, earlier, later) = (self.unit, self.accesses[first], self.accesses[second]);
         if let Some(cycle) = unit.cycle_around(earlier.statement) {
-            let is_in_loop_around = unit.chain(later.innermost).any(|id| unit.loops[id].last >= *cycle.start());
-            return *cycle.start() <= later.statement || is_in_loop_around;
+            let is_in_enclosing_loop = unit.chain(later.innermost).any(|id| unit.loops[id].last >= *cycle.start());
+            return *cycle.start() <= later.statement || is_in_enclosing_loop;
         }
         let excludes = |test: &Condition| {
             !test.any_place(&mut |variable| !unit.is_fixed_in(variable, None))
@@ -95,14 +97,14 @@ impl<'a> TrackedVariable<'a> {
     /// Tests whether dead code defines or allocates the variable. The code that uses the variable then belongs to the
     /// same disabled feature, although the analysis may not see that.
     pub(super) fn has_dead_definition(&self) -> bool {
-        let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.key.symbol);
-        own.any(|access| access.kind.may_change() && access.guard == Condition::False)
+        let mut accesses = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.key.symbol);
+        accesses.any(|access| access.kind.may_change() && access.guard == Condition::False)
     }
 
     /// Returns the first definition that is never executed.
     pub(super) fn skipped_definition(&self) -> Option<&'a DataAccess> {
-        let mut own = self.unit.accesses.iter().filter(|access| access.variable == self.key);
-        own.find(|access| access.kind.may_write() && is_dead(self.unit, access))
+        let mut accesses = self.unit.accesses.iter().filter(|access| access.variable == self.key);
+        accesses.find(|access| access.kind.may_write() && is_dead(self.unit, access))
     }
 
     /// Tests whether ALLOCATE only ever gives the array an extent of 0. Any elements then come from assignments to the
@@ -113,8 +115,9 @@ impl<'a> TrackedVariable<'a> {
             let StatementKind::Allocate { objects, .. } = self.tree.statements[id].kind.executed() else {
                 return false;
             };
-            let own = objects.iter().filter(|object| object.parts[0].name.name == self.symbol.name);
-            let mut extents = own.flat_map(|object| object.arguments()).filter_map(|extent| extent.expression());
+            let own_objects = objects.iter().filter(|object| object.parts[0].name.name == self.symbol.name);
+            let mut extents =
+                own_objects.flat_map(|object| object.arguments()).filter_map(|extent| extent.expression());
             extents.any(|extent| self.resolved.constant(self.tree, id, extent) == Some(0))
         };
         let mut allocations = self.accesses.iter().filter(|access| access.kind == AccessKind::Allocate).peekable();
@@ -131,15 +134,16 @@ impl<'a> TrackedVariable<'a> {
         }
         let mut writes = self.writes.iter().map(|&write| self.accesses[write]);
         let write = writes.find(|write| write.statement > read.statement)?;
-        let later =
-            || unit.accesses.iter().filter(|one| one.statement > read.statement && one.variable == copy.variable);
-        let next = later().find(|one| one.kind != AccessKind::MayRead)?;
+        let later_accesses = || {
+            unit.accesses.iter().filter(|access| access.statement > read.statement && access.variable == copy.variable)
+        };
+        let next = later_accesses().find(|access| access.kind != AccessKind::MayRead)?;
         if next.is_by_callee && next.kind.may_write() {
             return Some(UndefinedReason::CopyOverwritten);
         }
-        let is_skipped = |one: &DataAccess| one.is_masked || !read.guard.evidently_implies(&one.guard);
+        let is_skipped = |access: &DataAccess| access.is_masked || !read.guard.evidently_implies(&access.guard);
         let is_in_loop = unit.common_loop(read.innermost, write.innermost).is_some();
-        (is_in_loop && later().filter(|one| one.kind.may_read()).all(is_skipped))
+        (is_in_loop && later_accesses().filter(|access| access.kind.may_read()).all(is_skipped))
             .then_some(UndefinedReason::PreviousIteration)
     }
 

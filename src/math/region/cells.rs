@@ -45,11 +45,11 @@ struct CellAxis {
 
 /// Returns the smallest list of products of region constants whose union equals `union`.
 pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<Vec<IntervalScheme>, Exhausted> {
-    let (mut cells, whole) = Cells::new(union, budget)?;
-    let products = maximal_products(&mut cells, &whole, union.rank(), budget)?;
-    let elements = cells.elements(whole, budget)?;
-    let holds = |product: usize, element: usize| cells.holds_cell(&products[product], &elements[element]);
-    least_cover(elements.len(), &products, holds, budget)
+    let (mut cells, union_set) = Cells::new(union, budget)?;
+    let products = maximal_products(&mut cells, &union_set, union.rank(), budget)?;
+    let elements = cells.elements(union_set, budget)?;
+    let covers = |product: usize, element: usize| cells.holds_cell(&products[product], &elements[element]);
+    least_cover(elements.len(), &products, covers, budget)
 }
 
 /// The interned nodes of the decision diagrams, with the blocks (ranges of indices) into which each dimension is
@@ -67,8 +67,8 @@ struct Cells {
 impl Cells {
     /// Divides each dimension into blocks that fit `union`. Returns the diagram store and the id of `union` in it.
     fn new(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), Exhausted> {
-        let dimension = |at: usize| {
-            let components = union.schemes().iter().map(|scheme| &scheme.components[at]);
+        let dimension = |axis_index: usize| {
+            let components = union.schemes().iter().map(|scheme| &scheme.components[axis_index]);
             let ranges = components.filter_map(|component| match component {
                 Component::Within(set) => Some(set.ranges()),
                 Component::Every => None,
@@ -84,16 +84,16 @@ impl Cells {
             differences: FxHashMap::default(),
         };
         let tails = union.schemes().iter().map(|scheme| scheme.components.as_slice()).collect();
-        let whole = cells.union_of(0, tails, &mut FxHashMap::default(), budget)?;
-        Ok((cells, whole))
+        let union_set = cells.union_of(0, tails, &mut FxHashMap::default(), budget)?;
+        Ok((cells, union_set))
     }
 
     fn number(&mut self, node: CellNode) -> SetId {
         if node.children.iter().all(|child| *child == EMPTY) {
             return EMPTY;
         }
-        if let Some(known) = self.numbers.get(&node) {
-            return *known;
+        if let Some(existing_id) = self.numbers.get(&node) {
+            return *existing_id;
         }
         let number = SetId(self.nodes.len() as u32 + UNIT.0 + 1);
         self.nodes.push(node.clone());
@@ -112,7 +112,7 @@ impl Cells {
         &mut self,
         dimension: usize,
         tails: BTreeSet<&'u [Component<IntegerSet>]>,
-        known: &mut FxHashMap<BTreeSet<&'u [Component<IntegerSet>]>, SetId>,
+        cache: &mut FxHashMap<BTreeSet<&'u [Component<IntegerSet>]>, SetId>,
         budget: &mut Budget,
     ) -> Result<SetId, Exhausted> {
         if tails.is_empty() {
@@ -121,26 +121,26 @@ impl Cells {
         if dimension == self.dimensions.len() {
             return Ok(UNIT);
         }
-        if let Some(set) = known.get(&tails) {
+        if let Some(set) = cache.get(&tails) {
             return Ok(*set);
         }
-        let places = self.dimensions[dimension].blocks.iter().map(|(first, _)| first.code());
+        let codes = self.dimensions[dimension].blocks.iter().map(|(first, _)| first.code());
         let mut children = Vec::new();
-        for place in places.chain([None]).collect::<Vec<_>>() {
+        for code in codes.chain([None]).collect::<Vec<_>>() {
             budget.spend(tails.len())?;
-            let over = tails.iter().filter_map(|tail| {
+            let matching_tails = tails.iter().filter_map(|tail| {
                 let (first, rest) = tail.split_first()?;
-                let holds = match (first, place) {
+                let is_contained = match (first, code) {
                     (Component::Every, _) => true,
-                    (Component::Within(set), Some(place)) => set.contains(place),
+                    (Component::Within(set), Some(code)) => set.contains(code),
                     (Component::Within(_), None) => false,
                 };
-                holds.then_some(rest)
+                is_contained.then_some(rest)
             });
-            children.push(self.union_of(dimension + 1, over.collect(), known, budget)?);
+            children.push(self.union_of(dimension + 1, matching_tails.collect(), cache, budget)?);
         }
         let set = self.number(CellNode { dimension, children });
-        known.insert(tails, set);
+        cache.insert(tails, set);
         Ok(set)
     }
 
@@ -149,8 +149,8 @@ impl Cells {
             return Ok(left);
         }
         let key = (left.min(right), left.max(right));
-        if let Some(known) = self.intersections.get(&key) {
-            return Ok(*known);
+        if let Some(cached_set) = self.intersections.get(&key) {
+            return Ok(*cached_set);
         }
         let common = self.combined(left, right, budget, Cells::intersection)?;
         self.intersections.insert(key, common);
@@ -161,8 +161,8 @@ impl Cells {
         if left == EMPTY || right == EMPTY || left == right {
             return Ok(if left == right { EMPTY } else { left });
         }
-        if let Some(known) = self.differences.get(&(left, right)) {
-            return Ok(*known);
+        if let Some(cached_set) = self.differences.get(&(left, right)) {
+            return Ok(*cached_set);
         }
         let rest = self.combined(left, right, budget, Cells::difference)?;
         self.differences.insert((left, right), rest);
@@ -178,11 +178,13 @@ impl Cells {
         budget: &mut Budget,
         operation: fn(&mut Cells, SetId, SetId, &mut Budget) -> Result<SetId, Exhausted>,
     ) -> Result<SetId, Exhausted> {
-        let (Some(one), Some(other)) = (self.node(left), self.node(right)) else { return Ok(EMPTY) };
-        let dimension = one.dimension;
-        let pairs: Vec<(SetId, SetId)> = one.children.iter().copied().zip(other.children.iter().copied()).collect();
+        let (Some(left_node), Some(right_node)) = (self.node(left), self.node(right)) else { return Ok(EMPTY) };
+        let dimension = left_node.dimension;
+        let pairs: Vec<(SetId, SetId)> =
+            left_node.children.iter().copied().zip(right_node.children.iter().copied()).collect();
         budget.spend(pairs.len())?;
-        let children = pairs.into_iter().map(|(one, other)| operation(self, one, other, budget));
+        let children =
+            pairs.into_iter().map(|(left_child, right_child)| operation(self, left_child, right_child, budget));
         let children = children.collect::<Result<_, _>>()?;
         Ok(self.number(CellNode { dimension, children }))
     }
@@ -197,17 +199,20 @@ impl Cells {
         let blocks = self.dimensions[node.dimension].blocks.len();
         let any_fixed =
             self.dimensions[node.dimension].blocks.iter().position(|(first, _)| *first == DecodedIndex::SomeFixed);
-        let mut found = Vec::new();
-        for (at, child) in node.children.iter().enumerate() {
+        let mut cells = Vec::new();
+        for (position, child) in node.children.iter().enumerate() {
             let is_fixed = |block: &(DecodedIndex, DecodedIndex)| block.0.direction().is_none();
-            let is_known_fixed = self.dimensions[node.dimension].blocks.get(at).is_some_and(is_fixed);
-            let above = any_fixed.filter(|any| *any != at && is_known_fixed).unwrap_or(blocks);
-            let own = if at == blocks { *child } else { self.difference(*child, node.children[above], budget)? };
-            let tails = self.elements(own, budget)?;
+            let is_known_fixed = self.dimensions[node.dimension].blocks.get(position).is_some_and(is_fixed);
+            let above = any_fixed
+                .filter(|any_fixed_position| *any_fixed_position != position && is_known_fixed)
+                .unwrap_or(blocks);
+            let exclusive_set =
+                if position == blocks { *child } else { self.difference(*child, node.children[above], budget)? };
+            let tails = self.elements(exclusive_set, budget)?;
             budget.spend(tails.len() * self.dimensions.len())?;
-            found.extend(tails.iter().map(|tail| [&[at], tail.as_slice()].concat()));
+            cells.extend(tails.iter().map(|tail| [&[position], tail.as_slice()].concat()));
         }
-        Ok(found)
+        Ok(cells)
     }
 
     fn holds_cell(&self, product: &IntervalScheme, cell: &[usize]) -> bool {
@@ -240,15 +245,15 @@ impl Sections for Cells {
     fn section_over(
         &mut self,
         set: &SetId,
-        over: &Component<Interval>,
+        component: &Component<Interval>,
         budget: &mut Budget,
     ) -> Result<SetId, Exhausted> {
         let Some(node) = self.node(*set) else { return Ok(EMPTY) };
         let blocks = &self.dimensions[node.dimension].blocks;
         budget.spend(blocks.len() / 8 + 1)?;
-        let Component::Within(interval) = over else { return Ok(node.children[blocks.len()]) };
-        let inside = blocks.iter().zip(&node.children).filter(|((first, _), _)| interval.holds_place(*first));
-        let mut sections: Vec<SetId> = inside.map(|(_, child)| *child).collect();
+        let Component::Within(interval) = component else { return Ok(node.children[blocks.len()]) };
+        let contained_blocks = blocks.iter().zip(&node.children).filter(|((first, _), _)| interval.holds_place(*first));
+        let mut sections: Vec<SetId> = contained_blocks.map(|(_, child)| *child).collect();
         sections.sort_unstable();
         sections.dedup();
         let Some(mut common) = sections.pop() else { return Ok(EMPTY) };
@@ -268,20 +273,20 @@ struct IntegerRanges {
 impl IntegerRanges {
     /// Separates ranges of encoded indices into the offsets from each loop variable and the fixed indices.
     fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
-        let mut found = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
+        let mut result = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
         for (first, last) in ranges {
             match (DecodedIndex::decode(first), DecodedIndex::decode(last)) {
                 (DecodedIndex::Offset(direction, first), DecodedIndex::Offset(_, last)) => {
-                    found.directions.entry(direction).or_default().push((first, last));
+                    result.directions.entry(direction).or_default().push((first, last));
                 }
-                (_, DecodedIndex::SomeFixed) => drop(found.fixed.insert(DecodedIndex::SomeFixed)),
+                (_, DecodedIndex::SomeFixed) => drop(result.fixed.insert(DecodedIndex::SomeFixed)),
                 _ => {
                     budget.spend(usize::try_from(last.abs_diff(first)).unwrap_or(usize::MAX))?;
-                    found.fixed.extend((first..=last).map(DecodedIndex::decode));
+                    result.fixed.extend((first..=last).map(DecodedIndex::decode));
                 }
             }
         }
-        Ok(found)
+        Ok(result)
     }
 }
 
@@ -292,10 +297,10 @@ impl CellAxis {
             let blocks = blocks(ranges);
             budget.spend(blocks.len() * blocks.len())?;
             dimension.intervals.extend(intervals(direction, &blocks));
-            let place = |value| DecodedIndex::Offset(direction, value);
-            dimension.blocks.extend(blocks.into_iter().map(|(first, last)| (place(first), place(last))));
+            let offset_index = |value| DecodedIndex::Offset(direction, value);
+            dimension.blocks.extend(blocks.into_iter().map(|(first, last)| (offset_index(first), offset_index(last))));
         }
-        dimension.blocks.extend(ranges.fixed.iter().map(|place| (*place, *place)));
+        dimension.blocks.extend(ranges.fixed.iter().map(|index| (*index, *index)));
         dimension.intervals.extend(ranges.fixed.into_iter().map(Interval::from_index));
         Ok(dimension)
     }
@@ -317,25 +322,26 @@ fn intervals(direction: Direction, blocks: &[(i64, i64)]) -> Vec<Interval> {
     let side = |is_above: bool| {
         blocks.iter().copied().filter(move |(first, _)| if is_above { *first > 0 } else { *first < 0 })
     };
-    let mut found = BTreeSet::new();
+    let mut intervals = BTreeSet::new();
     for is_above in [true, false] {
         let blocks: Vec<(i64, i64)> = side(is_above).collect();
-        for run in blocks.chunk_by(|one, next| one.1 + 1 == next.0) {
+        for run in blocks.chunk_by(|previous, next| previous.1 + 1 == next.0) {
             let bounds = (0..run.len()).flat_map(|from| run[from..].iter().map(move |to| (run[from].0, to.1)));
-            found.extend(bounds.map(|(lower, upper)| Interval::run(direction, lower, upper)));
+            intervals.extend(bounds.map(|(lower, upper)| Interval::run(direction, lower, upper)));
         }
     }
-    let beside: Vec<Interval> = found.iter().copied().filter(|interval| interval.amount() == 0).collect();
+    let adjacent_intervals: Vec<Interval> =
+        intervals.iter().copied().filter(|interval| interval.amount() == 0).collect();
     let mirrored = |above: &Interval| {
         let below = Interval::run(direction, -above.upper(), -1);
-        beside.contains(&below).then(|| above.hull(&below)).flatten()
+        adjacent_intervals.contains(&below).then(|| above.hull(&below)).flatten()
     };
-    found.extend(beside.iter().filter(|interval| interval.upper() > 0).filter_map(mirrored));
+    intervals.extend(adjacent_intervals.iter().filter(|interval| interval.upper() > 0).filter_map(mirrored));
     if blocks.contains(&(0, 0)) {
         let origin = Interval::run(direction, 0, 0);
-        let touching = found.iter().filter(|interval| interval.amount() == 0);
-        let with_origin: Vec<Interval> = touching.filter_map(|interval| interval.hull(&origin)).collect();
-        found.extend(with_origin.into_iter().chain([origin]));
+        let adjacent_intervals = intervals.iter().filter(|interval| interval.amount() == 0);
+        let with_origin: Vec<Interval> = adjacent_intervals.filter_map(|interval| interval.hull(&origin)).collect();
+        intervals.extend(with_origin.into_iter().chain([origin]));
     }
-    found.into_iter().collect()
+    intervals.into_iter().collect()
 }

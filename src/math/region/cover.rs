@@ -37,30 +37,32 @@ struct CoverSearch<'a> {
 pub(super) fn least_cover(
     elements: usize,
     products: &[IntervalScheme],
-    holds: impl Fn(usize, usize) -> bool,
+    covers: impl Fn(usize, usize) -> bool,
     budget: &mut Budget,
 ) -> Result<Vec<IntervalScheme>, Exhausted> {
     budget.spend(products.len() * elements)?;
     let holders = |element| -> FixedBitSet {
         let mut set = FixedBitSet::with_capacity(products.len());
-        (0..products.len()).filter(|product| holds(*product, element)).for_each(|product| set.insert(product));
+        (0..products.len()).filter(|product| covers(*product, element)).for_each(|product| set.insert(product));
         set
     };
-    let hardest = hardest((0..elements).map(holders).collect(), budget)?;
+    let hardest_elements = hardest((0..elements).map(holders).collect(), budget)?;
     let covered = |product: usize| -> FixedBitSet {
-        let mut set = FixedBitSet::with_capacity(hardest.len());
-        (0..hardest.len()).filter(|at| hardest[*at].contains(product)).for_each(|at| set.insert(at));
+        let mut set = FixedBitSet::with_capacity(hardest_elements.len());
+        (0..hardest_elements.len())
+            .filter(|element| hardest_elements[*element].contains(product))
+            .for_each(|element| set.insert(element));
         set
     };
     let covered_by = (0..products.len()).map(covered).collect();
-    let candidates = hardest.iter().map(|holders| holders.ones().collect()).collect();
+    let candidates = hardest_elements.iter().map(|holders| holders.ones().collect()).collect();
     let mut search = CoverSearch { products, covered_by, candidates, best: None, budget: Budget::new(COVER_STEPS) };
-    let mut open = FixedBitSet::with_capacity(hardest.len());
+    let mut open = FixedBitSet::with_capacity(hardest_elements.len());
     open.insert_range(..);
     search.best = Some(search.greedy(open.clone()));
     search.branch(&open, &mut Vec::new());
     let chosen = search.best.map(|(_, _, _, chosen)| chosen).unwrap_or_default();
-    Ok(chosen.into_iter().map(|at| products[at].clone()).collect())
+    Ok(chosen.into_iter().map(|product| products[product].clone()).collect())
 }
 
 /// Drops the elements that need not be covered explicitly, because covering another element always covers them too.
@@ -69,22 +71,22 @@ fn hardest(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedB
     let distinct: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
     let mut fewest_first: Vec<Vec<usize>> = distinct.into_iter().collect();
     fewest_first.sort_by_key(Vec::len);
-    let mut kept: Vec<FixedBitSet> = Vec::new();
+    let mut minimal_sets: Vec<FixedBitSet> = Vec::new();
     for holders in fewest_first {
-        budget.spend(kept.len())?;
+        budget.spend(minimal_sets.len())?;
         let holders: FixedBitSet = holders.into_iter().collect();
-        if !kept.iter().any(|other| other.is_subset(&holders)) {
-            kept.push(holders);
+        if !minimal_sets.iter().any(|minimal_set| minimal_set.is_subset(&holders)) {
+            minimal_sets.push(holders);
         }
     }
-    Ok(kept)
+    Ok(minimal_sets)
 }
 
 impl CoverSearch<'_> {
     fn cost(&self, chosen: &[usize]) -> Cost {
         let mut sorted = chosen.to_vec();
         sorted.sort_unstable();
-        let products = || sorted.iter().map(|at| &self.products[*at]);
+        let products = || sorted.iter().map(|product| &self.products[*product]);
         let constants = products().map(IntervalScheme::constants).sum();
         let size = products().fold(0u128, |sum, product| sum.saturating_add(product.size()));
         (sorted.len(), constants, Reverse(size), sorted)
@@ -95,8 +97,10 @@ impl CoverSearch<'_> {
     fn greedy(&self, mut open: FixedBitSet) -> Cost {
         let mut chosen = Vec::new();
         while !open.is_clear() {
-            let gain = |at: &usize| self.covered_by[*at].intersection_count(&open);
-            let Some(next) = (0..self.products.len()).max_by_key(|at| (gain(at), Reverse(*at))) else { break };
+            let gain = |product: &usize| self.covered_by[*product].intersection_count(&open);
+            let Some(next) = (0..self.products.len()).max_by_key(|product| (gain(product), Reverse(*product))) else {
+                break;
+            };
             if gain(&next) == 0 {
                 break;
             }
@@ -112,7 +116,7 @@ impl CoverSearch<'_> {
         if self.budget.spend(4 * (open.len() + self.products.len())).is_err() {
             return;
         }
-        let Some(hardest) = open.ones().min_by_key(|element| self.candidates[*element].len()) else {
+        let Some(hardest_element) = open.ones().min_by_key(|element| self.candidates[*element].len()) else {
             let cost = self.cost(chosen);
             if self.best.as_ref().is_none_or(|best| cost < *best) {
                 self.best = Some(cost);
@@ -122,8 +126,8 @@ impl CoverSearch<'_> {
         if self.best.as_ref().is_some_and(|best| chosen.len() + self.independent(open) > best.0) {
             return;
         }
-        let mut order = self.candidates[hardest].clone();
-        order.sort_by_key(|at| Reverse(self.covered_by[*at].intersection_count(open)));
+        let mut order = self.candidates[hardest_element].clone();
+        order.sort_by_key(|product| Reverse(self.covered_by[*product].intersection_count(open)));
         for product in order {
             let mut rest = open.clone();
             rest.difference_with(&self.covered_by[product]);

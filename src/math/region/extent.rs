@@ -26,7 +26,7 @@ impl Extent for i64 {
     }
 
     fn holds(&self, value: i64) -> bool {
-        let (first, any) = ANY_FIXED;
-        *self == value || *self == any && (first..=any).contains(&value)
+        let (first, any_fixed) = ANY_FIXED;
+        *self == value || *self == any_fixed && (first..=any_fixed).contains(&value)
     }
 }

@@ -63,11 +63,11 @@ pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inf
         return Inferred::Nothing;
     }
     let reads = distinct(rank, reads);
-    let place = |code: &i64| match language {
+    let decode = |code: &i64| match language {
         RegionLanguage::Paper => DecodedIndex::Offset(Direction::Usual, *code),
         RegionLanguage::Extended => DecodedIndex::decode(*code),
     };
-    let corner = |read: &&SubscriptScheme| read.components.iter().map(|component| component.map(place)).collect();
+    let corner = |read: &&SubscriptScheme| read.components.iter().map(|component| component.map(decode)).collect();
     let corners: Vec<Corner> = reads.iter().map(corner).collect();
     match language {
         RegionLanguage::Paper => BoundingStaircases::new(&corners).regions(rank),
@@ -105,7 +105,7 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
 fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred {
     let bounds = BoundingStaircases::new(corners);
     let has_integer = |component: &Component<DecodedIndex>| match component {
-        Component::Within(place) => place.code().is_some(),
+        Component::Within(index) => index.code().is_some(),
         Component::Every => true,
     };
     if !bounds.are_same && corners.iter().flatten().all(has_integer) {
@@ -130,19 +130,20 @@ fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred
 fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>>, at_most: Unf<Interval>) -> Inferred {
     let is_too_long = |regions: &Unf<Interval>| is_long(regions) && corners.iter().any(has_known_fixed);
     let at_least = if at_least.as_ref().is_some_and(is_too_long) {
-        let others: Vec<Corner> = corners.iter().filter(|corner| !has_known_fixed(corner)).cloned().collect();
-        BoundingStaircases::new(&others).at_least(rank)
+        let remaining_corners: Vec<Corner> =
+            corners.iter().filter(|corner| !has_known_fixed(corner)).cloned().collect();
+        BoundingStaircases::new(&remaining_corners).at_least(rank)
     } else {
         at_least
     };
     let at_most = if is_too_long(&at_most) {
-        let any = |component: &Component<DecodedIndex>| match component {
+        let generalise = |component: &Component<DecodedIndex>| match component {
             Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) => {
                 Component::Within(DecodedIndex::SomeFixed)
             }
             Component::Within(DecodedIndex::Offset(..) | DecodedIndex::SomeFixed) | Component::Every => *component,
         };
-        let corners: BTreeSet<Corner> = corners.iter().map(|corner| corner.iter().map(any).collect()).collect();
+        let corners: BTreeSet<Corner> = corners.iter().map(|corner| corner.iter().map(generalise).collect()).collect();
         BoundingStaircases::new(&corners.into_iter().collect::<Vec<_>>()).at_most(rank)
     } else {
         at_most
@@ -174,14 +175,15 @@ impl BoundingStaircases {
     /// Computes the largest staircase inside the reads and the smallest staircase around them.
     fn new(reads: &[Corner]) -> Self {
         let mut budget = Budget::new(SHAPE_STEPS);
-        let around = Staircase::around(reads.iter().cloned(), &mut budget);
-        let (inside, is_complete) = match part_inside(reads, &mut budget) {
-            Ok(inside) => (inside.corners().to_vec(), true),
+        let outer_staircase = Staircase::around(reads.iter().cloned(), &mut budget);
+        let (inner_corners, is_complete) = match part_inside(reads, &mut budget) {
+            Ok(staircase) => (staircase.corners().to_vec(), true),
             Err(Exhausted) => (reads.iter().filter(|read| touches_origin(read)).cloned().collect(), false),
         };
-        let around = around.map_or_else(|Exhausted| reads.to_vec(), |around| around.corners().to_vec());
-        let are_same = inside == around && is_complete;
-        BoundingStaircases { inside, around, are_same, budget }
+        let outer_corners =
+            outer_staircase.map_or_else(|Exhausted| reads.to_vec(), |staircase| staircase.corners().to_vec());
+        let are_same = inner_corners == outer_corners && is_complete;
+        BoundingStaircases { inside: inner_corners, around: outer_corners, are_same, budget }
     }
 
     fn at_least(&mut self, rank: usize) -> Option<Unf<Interval>> {
@@ -204,14 +206,17 @@ impl BoundingStaircases {
 /// Sorts the reads, and drops each read whose elements another read already covers. Only a read with an unconstrained
 /// dimension or an unknown fixed index can cover another.
 fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
-    let of_rank = reads.iter().filter(|read| read.rank() == rank);
-    let distinct: BTreeSet<&SubscriptScheme> = of_rank.collect();
+    let same_rank_reads = reads.iter().filter(|read| read.rank() == rank);
+    let distinct: BTreeSet<&SubscriptScheme> = same_rank_reads.collect();
     let is_several = |component: &Component<i64>| match component {
         Component::Within(code) => DecodedIndex::decode(*code) == DecodedIndex::SomeFixed,
         Component::Every => true,
     };
-    let several: Vec<_> = distinct.iter().copied().filter(|read| read.components.iter().any(is_several)).collect();
-    let is_outermost = |read: &&SubscriptScheme| !several.iter().any(|other| other != read && read.is_subset(other));
+    let covering_reads: Vec<_> =
+        distinct.iter().copied().filter(|read| read.components.iter().any(is_several)).collect();
+    let is_outermost = |read: &&SubscriptScheme| {
+        !covering_reads.iter().any(|covering_read| covering_read != read && read.is_subset(covering_read))
+    };
     distinct.iter().copied().filter(is_outermost).collect()
 }
 
@@ -255,7 +260,7 @@ fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<C
 /// more products.
 fn regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Unf<Interval> {
     least_regions(rank, corners, budget).unwrap_or_else(|Exhausted| {
-        let reaching = |component: &Component<DecodedIndex>| component.map(|place| Interval::reaching(*place));
+        let reaching = |component: &Component<DecodedIndex>| component.map(|index| Interval::reaching(*index));
         let elongated = corners.iter().map(|corner| Scheme::new(corner.iter().map(reaching).collect()));
         printable(Unf::new(rank, elongated))
     })
@@ -265,14 +270,14 @@ fn least_regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Result
     let staircase = Staircase::around(corners.iter().cloned(), budget)?;
     let products = maximal_products(&mut Staircases, &staircase, rank, budget)?;
     let corners = staircase.corners();
-    let holds = |product: usize, corner: usize| {
+    let covers = |product: usize, corner: usize| {
         products[product].components.iter().zip(&corners[corner]).all(|(component, value)| match (component, value) {
             (Component::Every, _) => true,
-            (Component::Within(interval), Component::Within(place)) => interval.holds_place(*place),
+            (Component::Within(interval), Component::Within(index)) => interval.holds_place(*index),
             (Component::Within(_), Component::Every) => false,
         })
     };
-    Ok(printable(Unf::new(rank, least_cover(corners.len(), &products, holds, budget)?)))
+    Ok(printable(Unf::new(rank, least_cover(corners.len(), &products, covers, budget)?)))
 }
 
 /// Rewrites a union so that region constants can denote each of its intervals. Products that differ in one dimension

@@ -41,8 +41,8 @@ impl IntegerSet {
 
     /// Whether the integer is in the set.
     pub fn contains(&self, value: i64) -> bool {
-        let at = self.ranges.partition_point(|&(_, last)| last < value);
-        self.ranges.get(at).is_some_and(|&(first, _)| first <= value)
+        let position = self.ranges.partition_point(|&(_, last)| last < value);
+        self.ranges.get(position).is_some_and(|&(first, _)| first <= value)
     }
 
     /// Returns the element nearest to zero, preferring the positive one in a tie.
@@ -58,20 +58,20 @@ impl IntegerSet {
 
     /// Returns all elements of either set.
     pub fn union(&self, other: &Self) -> Self {
-        let both = self.ranges.iter().chain(&other.ranges).copied();
-        IntegerSet::from_ranges(both).unwrap_or_else(|| self.clone())
+        let ranges = self.ranges.iter().chain(&other.ranges).copied();
+        IntegerSet::from_ranges(ranges).unwrap_or_else(|| self.clone())
     }
 
     /// Returns the elements of this set that are not in the other, or `None` if there are none.
     pub fn difference(&self, other: &Self) -> Option<Self> {
         let mut rest = Vec::new();
-        let mut taken = other.ranges.iter().peekable();
+        let mut removed_ranges = other.ranges.iter().peekable();
         for &(first, last) in &self.ranges {
             // `from` is the first undecided element, or `None` after the greatest integer.
             let mut from = Some(first);
-            while let (Some(start), Some(&&(low, high))) = (from, taken.peek()) {
+            while let (Some(start), Some(&&(low, high))) = (from, removed_ranges.peek()) {
                 if high < start {
-                    taken.next();
+                    removed_ranges.next();
                 } else if low > last {
                     break;
                 } else {
@@ -92,9 +92,9 @@ impl Extent for IntegerSet {
     fn intersection(&self, other: &Self) -> Option<Self> {
         let (mut left, mut right) = (self.ranges.iter().peekable(), other.ranges.iter().peekable());
         let mut common = Vec::new();
-        while let (Some(&&(a, b)), Some(&&(c, d))) = (left.peek(), right.peek()) {
-            common.push((a.max(c), b.min(d)));
-            if b < d {
+        while let (Some(&&(a, b)), Some(&&(right_first, right_last))) = (left.peek(), right.peek()) {
+            common.push((a.max(right_first), b.min(right_last)));
+            if b < right_last {
                 left.next();
             } else {
                 right.next();
@@ -105,8 +105,8 @@ impl Extent for IntegerSet {
 
     fn is_subset(&self, other: &Self) -> bool {
         self.ranges.iter().all(|&(first, last)| {
-            let at = other.ranges.partition_point(|&(_, end)| end < first);
-            other.ranges.get(at).is_some_and(|&(low, high)| low <= first && last <= high)
+            let position = other.ranges.partition_point(|&(_, end)| end < first);
+            other.ranges.get(position).is_some_and(|&(low, high)| low <= first && last <= high)
         })
     }
 

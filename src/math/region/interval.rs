@@ -59,12 +59,12 @@ impl Interval {
         })
     }
 
-    /// Creates the interval of the offset `by` and the next `depth` offsets away from the origin, relative to the
-    /// default loop variable. Returns `None` if `by` is 0 or out of range, or if `depth` is negative.
-    pub fn shifted(by: i64, depth: i64) -> Option<Self> {
-        let known = by != 0 && (-REACH..=REACH).contains(&by) && depth >= 0;
-        let end = by.signum().saturating_mul(depth).saturating_add(by).clamp(-REACH, REACH);
-        known.then(|| Interval::run(Direction::Usual, by.min(end), by.max(end)))
+    /// Creates the interval of the offset `offset` and the next `depth` offsets away from the origin, relative to the
+    /// default loop variable. Returns `None` if `offset` is 0 or out of range, or if `depth` is negative.
+    pub fn shifted(offset: i64, depth: i64) -> Option<Self> {
+        let is_valid = offset != 0 && (-REACH..=REACH).contains(&offset) && depth >= 0;
+        let end = offset.signum().saturating_mul(depth).saturating_add(offset).clamp(-REACH, REACH);
+        is_valid.then(|| Interval::run(Direction::Usual, offset.min(end), offset.max(end)))
     }
 
     /// Creates the interval of the offsets from `lower` to `upper` along `direction`. `lower` must not exceed `upper`.
@@ -78,8 +78,8 @@ impl Interval {
     }
 
     /// Creates the set of one index. [`DecodedIndex::SomeFixed`] gives all fixed indices.
-    pub fn from_index(place: DecodedIndex) -> Self {
-        match place {
+    pub fn from_index(index: DecodedIndex) -> Self {
+        match index {
             DecodedIndex::Offset(direction, value) => Interval::run(direction, value, value),
             DecodedIndex::Fixed(value) | DecodedIndex::Named(value) => {
                 Interval { direction: None, lower: value, upper: value, contains_zero: value == 0 }
@@ -90,12 +90,12 @@ impl Interval {
 
     /// Returns the least interval that contains an offset and touches the origin: `[0..0]`, `[1..value]` or
     /// `[value..-1]`. A fixed index is returned as it is.
-    pub fn reaching(place: DecodedIndex) -> Self {
-        match place {
+    pub fn reaching(index: DecodedIndex) -> Self {
+        match index {
             DecodedIndex::Offset(direction, value) => {
                 Interval::run(direction, value.min(value.signum()), value.max(value.signum()))
             }
-            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => Interval::from_index(place),
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => Interval::from_index(index),
         }
     }
 
@@ -188,7 +188,7 @@ impl Interval {
         if self.is_subset(other) {
             return Some(*other);
         }
-        let touches = |one: &Self, next: &Self| one.lower <= next.upper.saturating_add(1);
+        let touches = |interval: &Self, next: &Self| interval.lower <= next.upper.saturating_add(1);
         let is_gapless = touches(self, other) && touches(other, self) && self.direction == other.direction;
         let hull = Interval {
             direction: self.direction,
@@ -212,8 +212,8 @@ impl Interval {
 
     /// Returns whether the interval contains an index. Only the set of all fixed indices contains
     /// [`DecodedIndex::SomeFixed`].
-    pub fn holds_place(&self, place: DecodedIndex) -> bool {
-        match place {
+    pub fn holds_place(&self, index: DecodedIndex) -> bool {
+        match index {
             DecodedIndex::Offset(direction, value) => {
                 let is_within = self.lower <= value && value <= self.upper && (value != 0 || self.contains_zero);
                 self.direction == Some(direction) && is_within
@@ -240,8 +240,9 @@ impl Interval {
     pub fn to_integers(&self) -> IntegerSet {
         let (first, last, zero) = self.integers();
         let below_and_above = [(first, last.min(zero - 1)), (first.max(zero + 1), last)];
-        let at_zero = self.contains_zero.then_some((zero, zero));
-        IntegerSet::from_ranges(below_and_above.into_iter().chain(at_zero)).unwrap_or_else(|| IntegerSet::single(zero))
+        let origin_range = self.contains_zero.then_some((zero, zero));
+        IntegerSet::from_ranges(below_and_above.into_iter().chain(origin_range))
+            .unwrap_or_else(|| IntegerSet::single(zero))
     }
 
     fn key(&self) -> (IntervalKind, bool, i64, u64, i64, i64, bool, Option<Direction>) {

@@ -152,8 +152,8 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_place_has_an_integer_of_its_own(place in place()) {
-            prop_assert_eq!(place.code().map(DecodedIndex::decode), Some(place));
+        fn every_place_has_an_integer_of_its_own(index in place()) {
+            prop_assert_eq!(index.code().map(DecodedIndex::decode), Some(index));
         }
     }
 
@@ -185,10 +185,10 @@ mod tests {
     #[test]
     fn every_fixed_index_lies_between_the_two_ends() {
         let (first, last) = ANY_FIXED;
-        for place in
+        for index in
             [DecodedIndex::Fixed(-7), DecodedIndex::Fixed(NAMES - 1), DecodedIndex::named("n"), DecodedIndex::SomeFixed]
         {
-            assert!(place.code().is_some_and(|code| (first..=last).contains(&code)), "{place:?}");
+            assert!(index.code().is_some_and(|code| (first..=last).contains(&code)), "{index:?}");
         }
         assert!(DecodedIndex::Offset(Direction::Along(1), -REACH).code().is_some_and(|code| code > last));
     }

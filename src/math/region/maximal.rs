@@ -29,7 +29,7 @@ pub(super) trait Sections {
     fn section_over(
         &mut self,
         set: &Self::Set,
-        over: &Component<Interval>,
+        component: &Component<Interval>,
         budget: &mut Budget,
     ) -> Result<Self::Set, Exhausted>;
 
@@ -70,7 +70,7 @@ fn maximal<S: Sections>(
     space: &mut S,
     set: &S::Set,
     rank: usize,
-    known: &mut FxHashMap<S::Set, Rc<Vec<Product>>>,
+    cache: &mut FxHashMap<S::Set, Rc<Vec<Product>>>,
     budget: &mut Budget,
 ) -> Result<Rc<Vec<Product>>, Exhausted> {
     if space.is_empty(set) {
@@ -79,7 +79,7 @@ fn maximal<S: Sections>(
     if rank == 0 {
         return Ok(Rc::new(vec![Vec::new()]));
     }
-    if let Some(products) = known.get(set) {
+    if let Some(products) = cache.get(set) {
         return Ok(Rc::clone(products));
     }
     let mut sections = Vec::new();
@@ -89,14 +89,15 @@ fn maximal<S: Sections>(
             sections.push((first, section));
         }
     }
-    let larger = |first: &Component<Interval>, other: &Component<Interval>| first != other && first.is_subset(other);
+    let larger =
+        |first: &Component<Interval>, candidate: &Component<Interval>| first != candidate && first.is_subset(candidate);
     let mut products = Vec::new();
     for (first, section) in &sections {
-        let above: Vec<_> = sections.iter().filter(|(other, _)| larger(first, other)).collect();
+        let above: Vec<_> = sections.iter().filter(|(candidate, _)| larger(first, candidate)).collect();
         if above.iter().any(|(_, carried)| carried == section) {
             continue;
         }
-        for tail in maximal(space, section, rank - 1, known, budget)?.iter() {
+        for tail in maximal(space, section, rank - 1, cache, budget)?.iter() {
             budget.spend(1)?;
             let mut is_maximal = true;
             for (_, carried) in &above {
@@ -108,6 +109,6 @@ fn maximal<S: Sections>(
         }
     }
     let products = Rc::new(products);
-    known.insert(set.clone(), Rc::clone(&products));
+    cache.insert(set.clone(), Rc::clone(&products));
     Ok(products)
 }

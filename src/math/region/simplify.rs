@@ -17,7 +17,7 @@ pub fn elongate(read: &SubscriptScheme) -> IntervalScheme {
 /// Repeatedly merges two schemes that differ in only one dimension, until no such pair remains. The set is unchanged,
 /// and the result does not depend on the order of the schemes.
 pub fn coalesce(union: Unf<IntegerSet>) -> Unf<IntegerSet> {
-    merge(union, |one, other| Some(one.union(other)))
+    merge(union, |left, right| Some(left.union(right)))
 }
 
 /// Repeatedly merges two interval schemes that differ in only one dimension, if the union of their intervals there is
@@ -34,14 +34,14 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
         for dimension in 0..rank {
             let mut groups: BTreeMap<Vec<Component<T>>, Vec<Component<T>>> = BTreeMap::new();
             for scheme in current.schemes() {
-                let mut others = scheme.components.clone();
-                let own = others.remove(dimension);
-                add(groups.entry(others).or_default(), own, &unite);
+                let mut other_components = scheme.components.clone();
+                let component = other_components.remove(dimension);
+                add(groups.entry(other_components).or_default(), component, &unite);
             }
-            let rebuilt = groups.into_iter().flat_map(|(others, merged)| {
-                merged.into_iter().map(move |own| {
-                    let mut components = others.clone();
-                    components.insert(dimension, own);
+            let rebuilt = groups.into_iter().flat_map(|(other_components, merged)| {
+                merged.into_iter().map(move |component| {
+                    let mut components = other_components.clone();
+                    components.insert(dimension, component);
                     Scheme::new(components)
                 })
             });
@@ -57,12 +57,14 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
 /// Adds `new` to `sets`, a list in which no two sets can be merged. `new` is first merged with every set for which
 /// `unite` returns a union.
 fn add<T: Extent>(sets: &mut Vec<Component<T>>, mut new: Component<T>, unite: &impl Fn(&T, &T) -> Option<T>) {
-    let united = |one: &Component<T>, other: &Component<T>| match (one, other) {
-        (Component::Within(one), Component::Within(other)) => unite(one, other).map(Component::Within),
+    let united = |left: &Component<T>, right: &Component<T>| match (left, right) {
+        (Component::Within(left), Component::Within(right)) => unite(left, right).map(Component::Within),
         (Component::Every, _) | (_, Component::Every) => Some(Component::Every),
     };
-    while let Some((at, union)) = sets.iter().enumerate().find_map(|(at, set)| Some((at, united(set, &new)?))) {
-        sets.swap_remove(at);
+    while let Some((position, union)) =
+        sets.iter().enumerate().find_map(|(position, set)| Some((position, united(set, &new)?)))
+    {
+        sets.swap_remove(position);
         new = union;
     }
     sets.push(new);

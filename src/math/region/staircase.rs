@@ -34,20 +34,20 @@ pub(super) struct Staircase {
     corners: Vec<Corner>,
 }
 
-/// Returns whether, in one dimension, the interval from the origin to `far` contains the interval from the origin to
-/// `near`.
-fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> bool {
-    let (far, near) = match (far, near) {
+/// Returns whether, in one dimension, the interval from the origin to `outer` contains the interval from the origin to
+/// `inner`.
+fn reaches(outer: &Component<DecodedIndex>, inner: &Component<DecodedIndex>) -> bool {
+    let (outer, inner) = match (outer, inner) {
         (Component::Every, _) => return true,
         (_, Component::Every) => return false,
-        (Component::Within(far), Component::Within(near)) => (far, near),
+        (Component::Within(outer), Component::Within(inner)) => (outer, inner),
     };
-    match (far, near) {
-        (DecodedIndex::Offset(far_along, far), DecodedIndex::Offset(near_along, near)) => {
-            far_along == near_along && far.signum() == near.signum() && far.unsigned_abs() >= near.unsigned_abs()
+    match (outer, inner) {
+        (DecodedIndex::Offset(far_along, outer), DecodedIndex::Offset(near_along, inner)) => {
+            far_along == near_along && outer.signum() == inner.signum() && outer.unsigned_abs() >= inner.unsigned_abs()
         }
-        (DecodedIndex::SomeFixed, near) => near.direction().is_none(),
-        (far, near) => far == near,
+        (DecodedIndex::SomeFixed, inner) => inner.direction().is_none(),
+        (outer, inner) => outer == inner,
     }
 }
 
@@ -63,22 +63,22 @@ fn meet(left: &Component<DecodedIndex>, right: &Component<DecodedIndex>) -> Opti
     }
 }
 
-fn corner_reaches(far: &Corner, near: &Corner) -> bool {
-    far.iter().zip(near).all(|(far, near)| reaches(far, near))
+fn corner_reaches(outer: &Corner, inner: &Corner) -> bool {
+    outer.iter().zip(inner).all(|(outer, inner)| reaches(outer, inner))
 }
 
 /// Returns a sort key for vectors. If a vector, extended to the origin, contains another vector, the first has the
 /// greater key. The key consists of the number of unconstrained dimensions, the number of unknown fixed indices, and
 /// the distance from the origin.
 fn distance(vector: &Corner) -> (usize, usize, u128) {
-    let along = |component: &Component<DecodedIndex>| match component {
+    let magnitude = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
         Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed)
         | Component::Every => 0,
     };
     let unknown = |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::SomeFixed);
     let unconstrained = vector.iter().filter(|component| component.is_every()).count();
-    (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(along).sum())
+    (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(magnitude).sum())
 }
 
 /// The loop variable of an offset and the offset's side of the origin, or `None` for a fixed index.
@@ -107,9 +107,9 @@ impl Staircase {
         let mut unconstrained: Vec<Corner> = Vec::new();
         for vector in farthest_first {
             let sides = sides(&vector);
-            let alike = sides.as_ref().and_then(|sides| by_sides.get(sides)).map_or(&[][..], Vec::as_slice);
-            budget.spend(alike.len() + unconstrained.len() + BOOKKEEPING)?;
-            if alike.iter().chain(&unconstrained).any(|other| corner_reaches(other, &vector)) {
+            let same_side_corners = sides.as_ref().and_then(|sides| by_sides.get(sides)).map_or(&[][..], Vec::as_slice);
+            budget.spend(same_side_corners.len() + unconstrained.len() + BOOKKEEPING)?;
+            if same_side_corners.iter().chain(&unconstrained).any(|corner| corner_reaches(corner, &vector)) {
                 continue;
             }
             match sides {
@@ -175,13 +175,13 @@ impl Sections for Staircases {
                 Component::Within(DecodedIndex::Offset(direction, value)) => {
                     directions.entry(direction).or_default().insert(value);
                 }
-                Component::Within(place) => drop(fixed.insert(place)),
+                Component::Within(index) => drop(fixed.insert(index)),
                 Component::Every => {}
             }
         }
-        let touching = directions.iter().flat_map(|(direction, values)| touching_intervals(*direction, values));
-        let all = touching.chain(fixed.into_iter().map(Interval::from_index));
-        Ok(all.map(Component::Within).chain([Component::Every]).collect())
+        let origin_intervals = directions.iter().flat_map(|(direction, values)| touching_intervals(*direction, values));
+        let intervals = origin_intervals.chain(fixed.into_iter().map(Interval::from_index));
+        Ok(intervals.map(Component::Within).chain([Component::Every]).collect())
     }
 
     /// Intersects the slices of the staircase at the two ends of the given interval, and at the origin if the interval
@@ -189,13 +189,13 @@ impl Sections for Staircases {
     fn section_over(
         &mut self,
         set: &Staircase,
-        over: &Component<Interval>,
+        component: &Component<Interval>,
         budget: &mut Budget,
     ) -> Result<Staircase, Exhausted> {
-        let Component::Within(interval) = over else { return set.section(&Component::Every, budget) };
+        let Component::Within(interval) = component else { return set.section(&Component::Every, budget) };
         let mut common: Option<Staircase> = None;
-        for extreme in interval.extremes() {
-            let section = set.section(&Component::Within(extreme), budget)?;
+        for endpoint in interval.extremes() {
+            let section = set.section(&Component::Within(endpoint), budget)?;
             common = Some(match common {
                 Some(earlier) => earlier.intersection(&section, budget)?,
                 None => section,
@@ -210,13 +210,13 @@ impl Sections for Staircases {
 fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Interval> {
     let (below, above) = (values.range(..0), values.range(1..));
     let mirror = |value: &i64| value.checked_neg();
-    let both = above.clone().copied().chain(below.clone().filter_map(mirror)).filter(|depth| {
+    let centred_depths = above.clone().copied().chain(below.clone().filter_map(mirror)).filter(|depth| {
         // A centered interval needs both sides; beyond the farthest corner there is none.
         values.last().is_some_and(|value| value >= depth) && values.first().is_some_and(|value| *value <= -depth)
     });
-    let both: BTreeSet<i64> = both.collect();
+    let centred_depths: BTreeSet<i64> = centred_depths.collect();
     let sides = below.map(|value| (*value, 0)).chain(above.map(|value| (0, *value)));
-    let bounds = sides.chain(both.iter().map(|depth| (-depth, *depth))).chain([(0, 0)]);
+    let bounds = sides.chain(centred_depths.iter().map(|depth| (-depth, *depth))).chain([(0, 0)]);
     let intervals = bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
     intervals.flatten().filter_map(|interval| interval.along(direction)).collect()
 }
@@ -231,10 +231,10 @@ pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Stairc
 fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Result<Staircase, Exhausted> {
     budget.spend(tails.len() + 1)?;
     let mut unconstrained = Vec::new();
-    let mut at_place: BTreeMap<DecodedIndex, Vec<&[Component<DecodedIndex>]>> = BTreeMap::new();
+    let mut tails_by_index: BTreeMap<DecodedIndex, Vec<&[Component<DecodedIndex>]>> = BTreeMap::new();
     for tail in tails {
         match tail.split_first() {
-            Some((Component::Within(place), rest)) => at_place.entry(*place).or_default().push(rest),
+            Some((Component::Within(index), rest)) => tails_by_index.entry(*index).or_default().push(rest),
             Some((Component::Every, rest)) => unconstrained.push(rest),
             // No dimension is left: the section holds its one (empty) vector.
             None => return Ok(Staircase { corners: vec![Vec::new()] }),
@@ -247,40 +247,40 @@ fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Res
     if !unconstrained.is_empty() {
         extend(Component::Every, &exact_tails(&unconstrained, budget)?);
     }
-    let any_fixed = at_place.get(&DecodedIndex::SomeFixed).cloned().unwrap_or_default();
-    let section = |place: DecodedIndex, budget: &mut Budget| match at_place.get(&place) {
-        Some(own) => {
-            let above = if matches!(place, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
+    let any_fixed = tails_by_index.get(&DecodedIndex::SomeFixed).cloned().unwrap_or_default();
+    let section = |index: DecodedIndex, budget: &mut Budget| match tails_by_index.get(&index) {
+        Some(own_tails) => {
+            let above = if matches!(index, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
                 any_fixed.as_slice()
             } else {
                 &[]
             };
-            exact_tails(&[own, above, &unconstrained].concat(), budget).map(Some)
+            exact_tails(&[own_tails, above, &unconstrained].concat(), budget).map(Some)
         }
         // Only products that were entered through a larger component get here.
         None => Ok(None),
     };
-    let fixed = at_place.keys().filter(|place| place.direction().is_none());
-    let directions: BTreeSet<Direction> = at_place.keys().filter_map(|place| place.direction()).collect();
+    let fixed = tails_by_index.keys().filter(|index| index.direction().is_none());
+    let directions: BTreeSet<Direction> = tails_by_index.keys().filter_map(|index| index.direction()).collect();
     let origins = directions.iter().map(|direction| DecodedIndex::Offset(*direction, 0));
-    for place in fixed.copied().chain(origins) {
-        if let Some(there) = section(place, budget)? {
-            extend(Component::Within(place), &there);
+    for index in fixed.copied().chain(origins) {
+        if let Some(staircase) = section(index, budget)? {
+            extend(Component::Within(index), &staircase);
         }
     }
     for (direction, sign) in directions.iter().flat_map(|direction| [(*direction, 1), (*direction, -1)]) {
         let mut value = sign;
         let mut common: Option<Staircase> = None;
         while let Some(next) = section(DecodedIndex::Offset(direction, value), budget)? {
-            let reached = match common {
+            let intersection = match common {
                 Some(earlier) => earlier.intersection(&next, budget)?,
                 None => next,
             };
-            if reached.is_empty() {
+            if intersection.is_empty() {
                 break;
             }
-            extend(Component::Within(DecodedIndex::Offset(direction, value)), &reached);
-            common = Some(reached);
+            extend(Component::Within(DecodedIndex::Offset(direction, value)), &intersection);
+            common = Some(intersection);
             value += sign;
         }
     }

@@ -69,9 +69,10 @@ impl<T: Extent> Unf<T> {
     pub fn drop_subsumed(mut self) -> Self {
         self.schemes.sort_unstable();
         self.schemes.dedup();
-        let all = &self.schemes;
-        let maximal = |scheme: &&Scheme<T>| !all.iter().any(|other| *scheme != other && scheme.is_subset(other));
-        Unf { rank: self.rank, schemes: all.iter().filter(maximal).cloned().collect() }
+        let schemes = &self.schemes;
+        let maximal =
+            |scheme: &&Scheme<T>| !schemes.iter().any(|candidate| *scheme != candidate && scheme.is_subset(candidate));
+        Unf { rank: self.rank, schemes: schemes.iter().filter(maximal).cloned().collect() }
     }
 
     /// Converts the set in every constrained dimension to another representation.
@@ -111,17 +112,17 @@ impl Unf<IntegerSet> {
     /// Returns a scheme that lies inside this union and is disjoint from `other`, or `None` if this union is a subset
     /// of `other`.
     pub fn uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, Exhausted> {
-        let mut found = None;
+        let mut uncovered_part = None;
         for scheme in &self.schemes {
             subtract(scheme, &other.schemes, budget, &mut |part| {
-                found = Some(part);
+                uncovered_part = Some(part);
                 false
             })?;
-            if found.is_some() {
+            if uncovered_part.is_some() {
                 break;
             }
         }
-        Ok(found)
+        Ok(uncovered_part)
     }
 
     /// Returns whether both unions denote the same set.
@@ -137,43 +138,49 @@ impl Unf<IntegerSet> {
 /// because a union may have too many schemes for recursion.
 fn subtract(
     scheme: &IndexScheme,
-    others: &[IndexScheme],
+    covering_schemes: &[IndexScheme],
     budget: &mut Budget,
     visit: &mut dyn FnMut(IndexScheme) -> bool,
 ) -> Result<(), Exhausted> {
-    let mut pending: Vec<(IndexScheme, Rc<[&IndexScheme]>)> = vec![(scheme.clone(), others.iter().collect())];
-    while let Some((part, others)) = pending.pop() {
-        budget.spend(others.len() + 1)?;
-        let mut touching: Vec<_> = others.iter().copied().filter(|other| part.meets(other)).collect();
-        let cuts = |other: &IndexScheme| {
-            part.components.iter().zip(&other.components).filter(|(own, its)| !own.is_subset(its)).count()
+    let mut pending: Vec<(IndexScheme, Rc<[&IndexScheme]>)> = vec![(scheme.clone(), covering_schemes.iter().collect())];
+    while let Some((part, covering_schemes)) = pending.pop() {
+        budget.spend(covering_schemes.len() + 1)?;
+        let mut overlapping_schemes: Vec<_> =
+            covering_schemes.iter().copied().filter(|cover| part.meets(cover)).collect();
+        let cuts = |cover: &IndexScheme| {
+            part.components
+                .iter()
+                .zip(&cover.components)
+                .filter(|(part_component, cover_component)| !part_component.is_subset(cover_component))
+                .count()
         };
-        let Some(at) = (0..touching.len()).min_by_key(|at| cuts(touching[*at])) else {
+        let Some(position) = (0..overlapping_schemes.len()).min_by_key(|position| cuts(overlapping_schemes[*position]))
+        else {
             if visit(part) {
                 continue;
             }
             return Ok(());
         };
-        let nearest = touching.remove(at);
-        let remaining: Rc<[&IndexScheme]> = touching.into();
+        let nearest = overlapping_schemes.remove(position);
+        let remaining: Rc<[&IndexScheme]> = overlapping_schemes.into();
         pending.extend(outside(&part, nearest).into_iter().map(|piece| (piece, Rc::clone(&remaining))));
     }
     Ok(())
 }
 
-/// Returns the elements of `scheme` that are not in the overlapping scheme `other`, as disjoint schemes. There is at
+/// Returns the elements of `scheme` that are not in the overlapping scheme `cover`, as disjoint schemes. There is at
 /// most one for each dimension.
-fn outside(scheme: &IndexScheme, other: &IndexScheme) -> Vec<IndexScheme> {
+fn outside(scheme: &IndexScheme, cover: &IndexScheme) -> Vec<IndexScheme> {
     let mut parts = Vec::new();
     let mut core = scheme.clone();
-    for (dimension, its) in other.components.iter().enumerate() {
-        let own = core.components[dimension].clone();
-        if let Some(beyond) = component_difference(&own, its) {
+    for (dimension, cover_component) in cover.components.iter().enumerate() {
+        let component = core.components[dimension].clone();
+        if let Some(remainder) = component_difference(&component, cover_component) {
             let mut part = core.clone();
-            part.components[dimension] = beyond;
+            part.components[dimension] = remainder;
             parts.push(part);
         }
-        if let Some(common) = own.intersection(its) {
+        if let Some(common) = component.intersection(cover_component) {
             core.components[dimension] = common;
         }
     }
@@ -182,11 +189,14 @@ fn outside(scheme: &IndexScheme, other: &IndexScheme) -> Vec<IndexScheme> {
 
 /// Subtracts one component from another. An unconstrained component is taken as the range of `i64`, which contains
 /// every Fortran subscript.
-fn component_difference(own: &Component<IntegerSet>, its: &Component<IntegerSet>) -> Option<Component<IntegerSet>> {
-    let Component::Within(taken) = its else { return None };
-    let rest = match own {
-        Component::Every => taken.complement(),
-        Component::Within(set) => set.difference(taken),
+fn component_difference(
+    minuend: &Component<IntegerSet>,
+    subtrahend: &Component<IntegerSet>,
+) -> Option<Component<IntegerSet>> {
+    let Component::Within(removed_set) = subtrahend else { return None };
+    let rest = match minuend {
+        Component::Every => removed_set.complement(),
+        Component::Within(set) => set.difference(removed_set),
     };
     rest.map(Component::Within)
 }

@@ -128,7 +128,7 @@ impl<A, const N: usize> Affine<A, N> {
 impl<A: Ord, const N: usize> Affine<A, N> {
     /// Returns the coefficient of an atom, 0 if it does not occur.
     pub fn coefficient(&self, atom: &A) -> i64 {
-        self.terms.iter().find(|(other, _)| other == atom).map_or(0, |&(_, coefficient)| coefficient)
+        self.terms.iter().find(|(candidate, _)| candidate == atom).map_or(0, |&(_, coefficient)| coefficient)
     }
 
     /// Returns whether the two sums differ only in their constant.
@@ -172,13 +172,13 @@ impl<A: Ord, const N: usize> Affine<A, N> {
     where
         A: Clone,
     {
-        match self.terms.binary_search_by(|(other, _)| other.cmp(atom)) {
-            Ok(at) => match self.terms[at].1.checked_add(coefficient)? {
-                0 => drop(self.terms.remove(at)),
-                sum => self.terms[at].1 = sum,
+        match self.terms.binary_search_by(|(candidate, _)| candidate.cmp(atom)) {
+            Ok(position) => match self.terms[position].1.checked_add(coefficient)? {
+                0 => drop(self.terms.remove(position)),
+                sum => self.terms[position].1 = sum,
             },
             Err(_) if coefficient == 0 => {}
-            Err(at) => self.terms.insert(at, (atom.clone(), coefficient)),
+            Err(position) => self.terms.insert(position, (atom.clone(), coefficient)),
         }
         Some(())
     }
@@ -207,8 +207,8 @@ mod tests {
     /// A point at which sums are evaluated: the values of the atoms.
     type Point = [i64; 4];
 
-    fn value(sum: &Affine<usize>, at: &Point) -> i128 {
-        let terms = sum.terms().map(|(&atom, coefficient)| i128::from(coefficient) * i128::from(at[atom]));
+    fn value(sum: &Affine<usize>, point: &Point) -> i128 {
+        let terms = sum.terms().map(|(&atom, coefficient)| i128::from(coefficient) * i128::from(point[atom]));
         terms.sum::<i128>() + i128::from(sum.constant_term())
     }
 
@@ -234,14 +234,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn operations_commute_with_evaluation(one in sums(), other in sums(), factor in -9..10_i64, at in points()) {
-            let added = one.clone().checked_add_multiple(&other, factor).expect("fits");
-            prop_assert_eq!(value(&added, &at), value(&one, &at) + i128::from(factor) * value(&other, &at));
-            let multiplied = one.clone().checked_mul(factor).expect("fits");
-            prop_assert_eq!(value(&multiplied, &at), i128::from(factor) * value(&one, &at));
-            let moved = one.clone().checked_add_constant(factor).expect("fits");
-            prop_assert_eq!(value(&moved, &at), value(&one, &at) + i128::from(factor));
-            prop_assert!([added, multiplied, moved].iter().all(is_canonical));
+        fn operations_commute_with_evaluation(left in sums(), right in sums(), factor in -9..10_i64, point in points()) {
+            let added = left.clone().checked_add_multiple(&right, factor).expect("fits");
+            prop_assert_eq!(value(&added, &point), value(&left, &point) + i128::from(factor) * value(&right, &point));
+            let multiplied = left.clone().checked_mul(factor).expect("fits");
+            prop_assert_eq!(value(&multiplied, &point), i128::from(factor) * value(&left, &point));
+            let shifted_sum = left.clone().checked_add_constant(factor).expect("fits");
+            prop_assert_eq!(value(&shifted_sum, &point), value(&left, &point) + i128::from(factor));
+            prop_assert!([added, multiplied, shifted_sum].iter().all(is_canonical));
         }
 
         #[test]
@@ -254,18 +254,18 @@ mod tests {
         }
 
         #[test]
-        fn a_distance_is_the_difference_everywhere(one in sums(), other in sums(), at in points(), by in -9..10_i64) {
-            if let Some(distance) = one.distance_from(&other) {
-                prop_assert_eq!(value(&one, &at) - value(&other, &at), i128::from(distance));
+        fn a_distance_is_the_difference_everywhere(left in sums(), right in sums(), point in points(), offset in -9..10_i64) {
+            if let Some(distance) = left.distance_from(&right) {
+                prop_assert_eq!(value(&left, &point) - value(&right, &point), i128::from(distance));
             }
-            prop_assert_eq!(one.clone().checked_add_constant(by).expect("fits").distance_from(&one), Some(by));
+            prop_assert_eq!(left.clone().checked_add_constant(offset).expect("fits").distance_from(&left), Some(offset));
         }
 
         #[test]
-        fn replacing_atoms_is_evaluating_elsewhere(sum in sums(), onto in prop::array::uniform4(0..4_usize), at in points()) {
-            let replaced = sum.map_atoms(|&atom| Ok::<_, ()>(onto[atom])).expect("fits").expect("fits");
+        fn replacing_atoms_is_evaluating_elsewhere(sum in sums(), mapping in prop::array::uniform4(0..4_usize), point in points()) {
+            let replaced = sum.map_atoms(|&atom| Ok::<_, ()>(mapping[atom])).expect("fits").expect("fits");
             prop_assert!(is_canonical(&replaced));
-            prop_assert_eq!(value(&replaced, &at), value(&sum, &onto.map(|atom| at[atom])));
+            prop_assert_eq!(value(&replaced, &point), value(&sum, &mapping.map(|atom| point[atom])));
         }
 
         #[test]
@@ -277,10 +277,10 @@ mod tests {
 
     #[test]
     fn overflow_gives_nothing() {
-        let most: Affine<char> = Affine::atom('i').checked_mul(i64::MAX).expect("fits");
-        assert_eq!(most.clone().checked_add_multiple(&Affine::atom('i'), 1), None);
-        assert_eq!(most.clone().checked_mul(2), None);
-        assert_eq!(most.checked_mul(0), Some(Affine::constant(0)));
+        let largest_term: Affine<char> = Affine::atom('i').checked_mul(i64::MAX).expect("fits");
+        assert_eq!(largest_term.clone().checked_add_multiple(&Affine::atom('i'), 1), None);
+        assert_eq!(largest_term.clone().checked_mul(2), None);
+        assert_eq!(largest_term.checked_mul(0), Some(Affine::constant(0)));
         assert_eq!(Affine::<char>::constant(i64::MAX).checked_add_constant(1), None);
         assert_eq!(Affine::<char>::constant(i64::MIN).distance_from(&Affine::constant(1)), None);
         let added = Affine::constant(1).checked_add_multiple(&Affine::<char>::constant(i64::MIN), -1);

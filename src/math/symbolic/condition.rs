@@ -48,12 +48,12 @@ impl Condition {
     /// Builds the comparison of a term with 0. The coefficients and the constant must not exceed 2^60 in magnitude.
     pub fn compare(relation: Relation, term: Term) -> Condition {
         if let Some(value) = term.as_constant() {
-            let holds = match relation {
+            let is_true = match relation {
                 Relation::NotNegative => value >= 0,
                 Relation::Zero => value == 0,
                 Relation::NotZero => value != 0,
             };
-            return if holds { Condition::True } else { Condition::False };
+            return if is_true { Condition::True } else { Condition::False };
         }
         normalised(relation, term)
     }
@@ -87,7 +87,7 @@ impl Condition {
             }),
             Condition::Compare(Relation::Zero, term) => Condition::Compare(Relation::NotZero, term.clone()),
             Condition::Compare(Relation::NotZero, term) => Condition::Compare(Relation::Zero, term.clone()),
-            Condition::Logical(place, value) => Condition::Logical(*place, !value),
+            Condition::Logical(variable, value) => Condition::Logical(*variable, !value),
             Condition::All(parts) => parts.negation(|| Condition::any(parts.iter().map(Condition::not))),
             Condition::Any(parts) => parts.negation(|| Condition::all(parts.iter().map(Condition::not))),
         }
@@ -95,19 +95,21 @@ impl Condition {
 
     /// Returns whether `other` is identical to the negation of this condition.
     fn is_negated_by(&self, other: &Condition) -> bool {
-        let each = |parts: &[Condition], others: &[Condition]| {
-            parts.len() == others.len() && parts.iter().all(|part| others.iter().any(|other| part.is_negated_by(other)))
+        let are_complementary = |parts: &[Condition], other_parts: &[Condition]| {
+            parts.len() == other_parts.len()
+                && parts.iter().all(|part| other_parts.iter().any(|other_part| part.is_negated_by(other_part)))
         };
         match (self, other) {
-            (Condition::Logical(left, yes), Condition::Logical(right, no)) => left == right && yes != no,
-            (Condition::Compare(left, one), Condition::Compare(right, other)) => match (left, right) {
-                (Relation::NotNegative, Relation::NotNegative) => is_complement(one, other),
-                (Relation::Zero, Relation::NotZero) | (Relation::NotZero, Relation::Zero) => one == other,
+            (Condition::Logical(left, left_value), Condition::Logical(right, right_value)) => {
+                left == right && left_value != right_value
+            }
+            (Condition::Compare(left, left_term), Condition::Compare(right, right_term)) => match (left, right) {
+                (Relation::NotNegative, Relation::NotNegative) => is_complement(left_term, right_term),
+                (Relation::Zero, Relation::NotZero) | (Relation::NotZero, Relation::Zero) => left_term == right_term,
                 (Relation::NotNegative | Relation::Zero | Relation::NotZero, _) => false,
             },
-            (Condition::All(parts), Condition::Any(others)) | (Condition::Any(parts), Condition::All(others)) => {
-                each(parts, others)
-            }
+            (Condition::All(parts), Condition::Any(other_parts))
+            | (Condition::Any(parts), Condition::All(other_parts)) => are_complementary(parts, other_parts),
             (Condition::True, Condition::False) | (Condition::False, Condition::True) => true,
             _ => false,
         }
@@ -117,7 +119,7 @@ impl Condition {
     pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
         let mut flat = match flattened(true, parts) {
             ControlFlow::Continue(flat) => flat,
-            ControlFlow::Break(whole) => return whole,
+            ControlFlow::Break(result) => return result,
         };
         if has_complements(&flat) {
             return Condition::False;
@@ -133,7 +135,7 @@ impl Condition {
     pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
         let mut flat = match flattened(false, parts) {
             ControlFlow::Continue(flat) => flat,
-            ControlFlow::Break(whole) => return whole,
+            ControlFlow::Break(result) => return result,
         };
         while let Some((first, second, merged)) = mergeable(&flat) {
             flat.remove(second);
@@ -188,37 +190,39 @@ impl Condition {
     pub fn substitute(&self, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Condition> {
         Some(match self {
             Condition::True | Condition::False => self.clone(),
-            Condition::Compare(_, term) if !any_place(term, &mut |place| replace(place).is_some()) => self.clone(),
+            Condition::Compare(_, term) if !any_place(term, &mut |variable| replace(variable).is_some()) => {
+                self.clone()
+            }
             Condition::Compare(relation, term) => Condition::compare(*relation, bounded(substitute(term, replace)?)?),
-            Condition::Logical(place, value) => match replace(*place) {
+            Condition::Logical(variable, value) => match replace(*variable) {
                 None => self.clone(),
                 Some(term) => truth(&term, *value)?,
             },
             Condition::All(parts) | Condition::Any(parts) => {
-                let mut made: SmallVec<[_; 8]> = SmallVec::new();
+                let mut new_parts: SmallVec<[_; 8]> = SmallVec::new();
                 for part in parts.iter() {
-                    made.push(part.substitute(replace)?);
+                    new_parts.push(part.substitute(replace)?);
                 }
                 match self {
-                    _ if *made == ***parts => self.clone(),
-                    Condition::All(_) => Condition::all(made),
-                    _ => Condition::any(made),
+                    _ if *new_parts == ***parts => self.clone(),
+                    Condition::All(_) => Condition::all(new_parts),
+                    _ => Condition::any(new_parts),
                 }
             }
         })
     }
 
     /// Appends the condition's variables to a list, including the Boolean ones.
-    pub fn places(&self, found: &mut Vec<SymbolicVariable>) {
-        self.each_place(|place| found.push(place));
+    pub fn places(&self, variables: &mut Vec<SymbolicVariable>) {
+        self.each_place(|variable| variables.push(variable));
     }
 
     /// Returns whether a variable occurs in the condition.
-    pub fn mentions(&self, place: SymbolicVariable) -> bool {
-        self.place_bits() & bit(place) != 0
+    pub fn mentions(&self, variable: SymbolicVariable) -> bool {
+        self.place_bits() & bit(variable) != 0
             && match self {
-                Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.mentions(place)),
-                _ => self.any_place(&mut |other| other == place),
+                Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.mentions(variable)),
+                _ => self.any_place(&mut |candidate| candidate == variable),
             }
     }
 
@@ -226,15 +230,15 @@ impl Condition {
         match self {
             Condition::True | Condition::False => 0,
             Condition::Compare(_, term) => term.place_bits(),
-            Condition::Logical(place, _) => bit(*place),
+            Condition::Logical(variable, _) => bit(*variable),
             Condition::All(parts) | Condition::Any(parts) => parts.place_bits(),
         }
     }
 
     /// Visits each occurrence of a variable.
     pub fn each_place(&self, mut visit: impl FnMut(SymbolicVariable)) {
-        self.any_place(&mut |place| {
-            visit(place);
+        self.any_place(&mut |variable| {
+            visit(variable);
             false
         });
     }
@@ -244,7 +248,7 @@ impl Condition {
         match self {
             Condition::True | Condition::False => false,
             Condition::Compare(_, term) => any_place(term, test),
-            Condition::Logical(place, _) => test(*place),
+            Condition::Logical(variable, _) => test(*variable),
             Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.any_place(test)),
         }
     }
@@ -252,13 +256,14 @@ impl Condition {
     /// Returns whether this condition syntactically implies `other`: each conjunct of `other` is a conjunct of this
     /// condition, or a weaker bound than such a conjunct.
     pub fn evidently_implies(&self, other: &Condition) -> bool {
-        let implies = |known: &Condition, wanted: &Condition| match (known, wanted) {
-            (Condition::Compare(Relation::NotNegative, known), Condition::Compare(Relation::NotNegative, wanted)) => {
-                wanted.distance_from(known).is_some_and(|distance| distance >= 0)
-            }
-            _ => known == wanted,
+        let implies = |premise: &Condition, conclusion: &Condition| match (premise, conclusion) {
+            (
+                Condition::Compare(Relation::NotNegative, premise),
+                Condition::Compare(Relation::NotNegative, conclusion),
+            ) => conclusion.distance_from(premise).is_some_and(|distance| distance >= 0),
+            _ => premise == conclusion,
         };
-        other.conjuncts().iter().all(|wanted| self.conjuncts().iter().any(|known| implies(known, wanted)))
+        other.conjuncts().iter().all(|conclusion| self.conjuncts().iter().any(|premise| implies(premise, conclusion)))
     }
 
     /// Evaluates the condition with short-circuiting. Returns `None` on overflow or division by 0 in a part that is
@@ -275,20 +280,23 @@ impl Condition {
                     Relation::NotZero => value != 0,
                 })
             }
-            Condition::Logical(place, value) => Some((values(*place) != 0) == *value),
+            Condition::Logical(variable, value) => Some((values(*variable) != 0) == *value),
             Condition::All(parts) | Condition::Any(parts) => {
                 let neutral = Some(matches!(self, Condition::All(_)));
-                parts.iter().map(|part| part.holds(values)).find(|holds| *holds != neutral).unwrap_or(neutral)
+                parts.iter().map(|part| part.holds(values)).find(|value| *value != neutral).unwrap_or(neutral)
             }
         }
     }
 }
 
-/// Flattens and sorts the parts of a conjunction (`is_all`) or disjunction. Returns `Break` with the constant result if
+/// Flattens and sorts the parts of a conjunction (`is_conjunction`) or disjunction. Returns `Break` with the constant result if
 /// one part determines it.
-fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> ControlFlow<Condition, Vec<Condition>> {
+fn flattened(
+    is_conjunction: bool,
+    parts: impl IntoIterator<Item = Condition>,
+) -> ControlFlow<Condition, Vec<Condition>> {
     let (neutral, decisive) =
-        if is_all { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
+        if is_conjunction { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
     let mut parts: SmallVec<[Condition; 8]> = parts.into_iter().filter(|part| *part != neutral).collect();
     if parts.contains(&decisive) {
         return ControlFlow::Break(decisive);
@@ -296,12 +304,12 @@ fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> Contro
     if parts.len() <= 1 {
         return ControlFlow::Break(parts.pop().unwrap_or(neutral));
     }
-    let inner = if is_all { Condition::conjuncts } else { Condition::disjuncts };
+    let inner = if is_conjunction { Condition::conjuncts } else { Condition::disjuncts };
     let mut flat = Vec::with_capacity(parts.iter().map(|part| inner(part).len()).sum());
     for part in parts {
         match inner(&part) {
             [_] => flat.push(part),
-            several => flat.extend_from_slice(several),
+            nested_parts => flat.extend_from_slice(nested_parts),
         }
     }
     flat.sort_unstable();
@@ -322,20 +330,21 @@ fn truth(term: &Term, value: bool) -> Option<Condition> {
         return Some(if (number != 0) == value { Condition::True } else { Condition::False });
     }
     match term.single_term() {
-        Some((Atom::SymbolicVariable(place), 1)) if term.constant_term() == 0 => {
-            Some(Condition::Logical(*place, value))
+        Some((Atom::SymbolicVariable(variable), 1)) if term.constant_term() == 0 => {
+            Some(Condition::Logical(*variable, value))
         }
         _ => None,
     }
 }
 
-/// Returns whether `term` equals `-other - 1`, so that `term >= 0` is the negation of `other >= 0`.
-fn is_complement(term: &Term, other: &Term) -> bool {
-    let opposite =
-        |((left, factor), (right, other)): ((_, i64), (_, i64))| left == right && factor.checked_neg() == Some(other);
-    term.constant_term().checked_add(other.constant_term()) == Some(-1)
-        && term.atoms().count() == other.atoms().count()
-        && term.terms().zip(other.terms()).all(opposite)
+/// Returns whether `term` equals `-other_term - 1`, so that `term >= 0` is the negation of `other_term >= 0`.
+fn is_complement(term: &Term, other_term: &Term) -> bool {
+    let opposite = |((left, factor), (right, right_factor)): ((_, i64), (_, i64))| {
+        left == right && factor.checked_neg() == Some(right_factor)
+    };
+    term.constant_term().checked_add(other_term.constant_term()) == Some(-1)
+        && term.atoms().count() == other_term.atoms().count()
+        && term.terms().zip(other_term.terms()).all(opposite)
 }
 
 fn is_simple(condition: &Condition) -> bool {
@@ -346,7 +355,11 @@ fn is_simple(condition: &Condition) -> bool {
 fn has_complements(parts: &[Condition]) -> bool {
     let bits: SmallVec<[u64; 16]> =
         parts.iter().take_while(|part| is_simple(part)).map(Condition::place_bits).collect();
-    (0..bits.len()).any(|at| (0..at).any(|other| bits[at] == bits[other] && parts[at].is_negated_by(&parts[other])))
+    (0..bits.len()).any(|position| {
+        (0..position).any(|earlier_position| {
+            bits[position] == bits[earlier_position] && parts[position].is_negated_by(&parts[earlier_position])
+        })
+    })
 }
 
 /// Divides a comparison by the common divisor of its coefficients. An equality is negated if necessary to make its
@@ -368,23 +381,23 @@ fn normalised(relation: Relation, mut term: Term) -> Condition {
 /// Wraps the parts of a conjunction or disjunction in a shared node that caches their size and variables.
 fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
     let size = parts.iter().map(Condition::size).sum();
-    let places = parts.iter().fold(0, |bits, part| bits | part.place_bits());
-    Shared::new(parts, size, places)
+    let variable_bits = parts.iter().fold(0, |bits, part| bits | part.place_bits());
+    Shared::new(parts, size, variable_bits)
 }
 
 /// Wraps the term of a comparison in a shared node that caches its variables.
 fn compared(term: Term) -> Shared<Term, Condition> {
-    let mut places = 0;
-    any_place(&term, &mut |place| {
-        places |= bit(place);
+    let mut variable_bits = 0;
+    any_place(&term, &mut |variable| {
+        variable_bits |= bit(variable);
         false
     });
-    Shared::new(term, 1, places)
+    Shared::new(term, 1, variable_bits)
 }
 
 /// Maps a variable to one of 64 bits.
-fn bit(place: SymbolicVariable) -> u64 {
-    1 << (place.0 % 64)
+fn bit(variable: SymbolicVariable) -> u64 {
+    1 << (variable.0 % 64)
 }
 
 /// Finds two disjuncts that can be merged, and returns their indices and the merged condition. Two disjuncts can be
@@ -425,14 +438,14 @@ fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>
     loop {
         match (left, right) {
             ([], _) | (_, []) => break,
-            ([one, rest_left @ ..], [other, rest_right @ ..]) => match one.cmp(other) {
+            ([left_part, rest_left @ ..], [right_part, rest_right @ ..]) => match left_part.cmp(right_part) {
                 Ordering::Equal => (left, right) = (rest_left, rest_right),
                 Ordering::Less => {
-                    only_left.push(one);
+                    only_left.push(left_part);
                     left = rest_left;
                 }
                 Ordering::Greater => {
-                    only_right.push(other);
+                    only_right.push(right_part);
                     right = rest_right;
                 }
             },
@@ -455,15 +468,18 @@ fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
     if only_right.is_empty() {
         return Some(right.clone());
     }
-    let negates = |one: &Condition, others: &[&Condition]| match (one, others) {
-        (_, [other]) => one.is_negated_by(other),
-        (Condition::Any(parts), others) => {
-            parts.len() == others.len() && parts.iter().all(|part| others.iter().any(|other| part.is_negated_by(other)))
+    let negates = |conjunct: &Condition, other_conjuncts: &[&Condition]| match (conjunct, other_conjuncts) {
+        (_, [other_conjunct]) => conjunct.is_negated_by(other_conjunct),
+        (Condition::Any(parts), other_conjuncts) => {
+            parts.len() == other_conjuncts.len()
+                && parts
+                    .iter()
+                    .all(|part| other_conjuncts.iter().any(|other_conjunct| part.is_negated_by(other_conjunct)))
         }
         _ => false,
     };
     let is_negation = match (only_left.as_slice(), only_right.as_slice()) {
-        ([one], others) | (others, [one]) => negates(one, others),
+        ([conjunct], other_conjuncts) | (other_conjuncts, [conjunct]) => negates(conjunct, other_conjuncts),
         _ => false,
     };
     is_negation.then(|| {
@@ -476,10 +492,10 @@ fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
 fn shortened(left: &Condition, right: &Condition) -> Option<Condition> {
     let (only_left, only_right) = differing(left, right)?;
     let simplified = |short: &[&Condition], long: &[&Condition]| -> Option<Condition> {
-        let [one] = short else { return None };
-        let at = long.iter().position(|part| one.is_negated_by(part))?;
-        let rest = long.iter().enumerate().filter(|(index, _)| *index != at).map(|(_, part)| (*part).clone());
-        let choice = Condition::any([(*one).clone(), Condition::all(rest)]);
+        let [conjunct] = short else { return None };
+        let position = long.iter().position(|part| conjunct.is_negated_by(part))?;
+        let rest = long.iter().enumerate().filter(|(index, _)| *index != position).map(|(_, part)| (*part).clone());
+        let choice = Condition::any([(*conjunct).clone(), Condition::all(rest)]);
         let common = left.conjuncts().iter().filter(|part| right.conjuncts().binary_search(part).is_ok()).cloned();
         Some(Condition::all(common.chain([choice])))
     };
@@ -520,47 +536,47 @@ mod tests {
     }
 
     fn term(terms: &[(u32, i64)], number: i64) -> Term {
-        terms.iter().fold(constant(number), |sum, &(place, factor)| {
-            sum.checked_add_multiple(&place_term(SymbolicVariable(place)), factor).expect("small")
+        terms.iter().fold(constant(number), |sum, &(variable, factor)| {
+            sum.checked_add_multiple(&place_term(SymbolicVariable(variable)), factor).expect("small")
         })
     }
 
     fn condition(tree: &Tree) -> Condition {
         match tree {
             Tree::Compare(relation, terms, number) => Condition::compare(*relation, term(terms, *number)),
-            Tree::Logical(place) => Condition::Logical(SymbolicVariable(*place), true),
+            Tree::Logical(variable) => Condition::Logical(SymbolicVariable(*variable), true),
             Tree::Not(inner) => condition(inner).not(),
             Tree::All(parts) => Condition::all(parts.iter().map(condition)),
             Tree::Any(parts) => Condition::any(parts.iter().map(condition)),
         }
     }
 
-    fn holds(tree: &Tree, at: &[i64; 4]) -> bool {
+    fn holds(tree: &Tree, point: &[i64; 4]) -> bool {
         match tree {
             Tree::Compare(relation, terms, number) => {
-                let value = value_of(&term(terms, *number), &|place| at[place.0 as usize]).expect("small");
+                let value = value_of(&term(terms, *number), &|variable| point[variable.0 as usize]).expect("small");
                 match relation {
                     Relation::NotNegative => value >= 0,
                     Relation::Zero => value == 0,
                     Relation::NotZero => value != 0,
                 }
             }
-            Tree::Logical(place) => at[*place as usize] != 0,
-            Tree::Not(inner) => !holds(inner, at),
-            Tree::All(parts) => parts.iter().all(|part| holds(part, at)),
-            Tree::Any(parts) => parts.iter().any(|part| holds(part, at)),
+            Tree::Logical(variable) => point[*variable as usize] != 0,
+            Tree::Not(inner) => !holds(inner, point),
+            Tree::All(parts) => parts.iter().all(|part| holds(part, point)),
+            Tree::Any(parts) => parts.iter().any(|part| holds(part, point)),
         }
     }
 
     proptest! {
         #[test]
         fn simplification_keeps_the_meaning(tree in trees(), n in -5..6_i64, m in -5..6_i64, p in 0..2_i64, q in 0..2_i64) {
-            let at = [n, m, p, q];
-            let of = |place: SymbolicVariable| at[place.0 as usize];
-            let made = condition(&tree);
-            prop_assert_eq!(made.holds(&of), Some(holds(&tree, &at)));
-            let replaced = made.substitute(&|place| Some(constant(of(place)))).expect("small");
-            prop_assert_eq!(replaced, if holds(&tree, &at) { Condition::True } else { Condition::False });
+            let point = [n, m, p, q];
+            let valuation = |variable: SymbolicVariable| point[variable.0 as usize];
+            let simplified_condition = condition(&tree);
+            prop_assert_eq!(simplified_condition.holds(&valuation), Some(holds(&tree, &point)));
+            let replaced = simplified_condition.substitute(&|variable| Some(constant(valuation(variable)))).expect("small");
+            prop_assert_eq!(replaced, if holds(&tree, &point) { Condition::True } else { Condition::False });
         }
     }
 
@@ -569,12 +585,12 @@ mod tests {
         let n = place_term(SymbolicVariable(0));
         let first = Condition::at_most(&n, &constant(3)).expect("small");
         let second = Condition::equal(&n, &constant(7)).expect("small");
-        let around = Condition::Logical(SymbolicVariable(1), true);
-        let ways = [
-            Condition::all([around.clone(), first.clone()]),
-            Condition::all([around.clone(), first.not(), second.clone()]),
-            Condition::all([around.clone(), first.not(), second.not()]),
+        let outer_guard = Condition::Logical(SymbolicVariable(1), true);
+        let branches = [
+            Condition::all([outer_guard.clone(), first.clone()]),
+            Condition::all([outer_guard.clone(), first.not(), second.clone()]),
+            Condition::all([outer_guard.clone(), first.not(), second.not()]),
         ];
-        assert_eq!(Condition::any(ways), around);
+        assert_eq!(Condition::any(branches), outer_guard);
     }
 }

@@ -29,9 +29,9 @@ struct SharedNode<T, N> {
 }
 
 impl<T: Hash, N: Clone> Shared<T, N> {
-    pub(super) fn new(content: T, size: usize, places: u64) -> Self {
+    pub(super) fn new(content: T, size: usize, variable_bits: u64) -> Self {
         let (hash, size) = (FxBuildHasher.hash_one(&content) as u32, u32::try_from(size).unwrap_or(u32::MAX));
-        Shared(Arc::new(SharedNode { content, hash, size, places, negation: OnceLock::new() }))
+        Shared(Arc::new(SharedNode { content, hash, size, places: variable_bits, negation: OnceLock::new() }))
     }
 
     /// Returns the number of comparisons and Boolean variables.
@@ -61,8 +61,8 @@ impl<T: Serialize, N> Serialize for Shared<T, N> {
 
 impl<'de, T: Deserialize<'de> + Hash, N: Clone> Deserialize<'de> for Shared<T, N> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (content, size, places) = <(T, u32, u64)>::deserialize(deserializer)?;
-        Ok(Shared::new(content, size as usize, places))
+        let (content, size, variable_bits) = <(T, u32, u64)>::deserialize(deserializer)?;
+        Ok(Shared::new(content, size as usize, variable_bits))
     }
 }
 

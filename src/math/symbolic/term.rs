@@ -65,8 +65,8 @@ pub fn constant(value: i64) -> Term {
 }
 
 /// Returns a symbolic variable as a term.
-pub fn place_term(place: SymbolicVariable) -> Term {
-    Affine::atom(Atom::SymbolicVariable(place))
+pub fn place_term(variable: SymbolicVariable) -> Term {
+    Affine::atom(Atom::SymbolicVariable(variable))
 }
 
 /// Returns the sum of two terms.
@@ -110,8 +110,8 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
     for (atom, coefficient) in left.terms() {
         let single = Affine::atom(atom.clone());
         result = result.checked_add_multiple(&single, coefficient.checked_mul(right.constant_term())?)?;
-        for (other, factor) in right.terms() {
-            let monomial = monomial(atom, other)?;
+        for (right_atom, factor) in right.terms() {
+            let monomial = monomial(atom, right_atom)?;
             result = result.checked_add_multiple(&monomial, coefficient.checked_mul(factor)?)?;
         }
     }
@@ -125,7 +125,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
 /// Returns the product of two atoms, with its factors sorted.
 fn monomial(left: &Atom, right: &Atom) -> Option<Term> {
     let factors = |atom: &Atom| match atom {
-        Atom::Applied(of) if of.operation == Operation::Product => of.operands.clone(),
+        Atom::Applied(application) if application.operation == Operation::Product => application.operands.clone(),
         Atom::Applied(_) | Atom::SymbolicVariable(_) => vec![Affine::atom(atom.clone())],
     };
     let mut operands = factors(left);
@@ -189,27 +189,29 @@ pub fn maximum(operands: Vec<Term>) -> Option<Term> {
 }
 
 fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
-    let mut kept: Vec<Term> = Vec::with_capacity(operands.len());
+    let mut candidates: Vec<Term> = Vec::with_capacity(operands.len());
     for operand in operands.iter().flat_map(|operand| operands_within(operation, operand)).cloned() {
         let wins = |distance: i64| if operation == Operation::Minimum { distance < 0 } else { distance > 0 };
-        let same = kept.iter().position(|other| operand.has_same_terms(other));
-        match same {
-            Some(at) if operand.distance_from(&kept[at]).is_some_and(wins) => kept[at] = operand,
+        let matching_position = candidates.iter().position(|candidate| operand.has_same_terms(candidate));
+        match matching_position {
+            Some(position) if operand.distance_from(&candidates[position]).is_some_and(wins) => {
+                candidates[position] = operand
+            }
             Some(_) => {}
-            None => kept.push(operand),
+            None => candidates.push(operand),
         }
     }
-    kept.sort_unstable();
-    if kept.len() > 1 { applied(operation, kept) } else { kept.pop() }
+    candidates.sort_unstable();
+    if candidates.len() > 1 { applied(operation, candidates) } else { candidates.pop() }
 }
 
 /// Returns the operands of a term if the term is an application of `operation`, and otherwise the term itself.
 fn operands_within(operation: Operation, term: &Term) -> &[Term] {
-    if let Some((Atom::Applied(of), 1)) = term.single_term()
-        && of.operation == operation
+    if let Some((Atom::Applied(application), 1)) = term.single_term()
+        && application.operation == operation
         && term.constant_term() == 0
     {
-        return &of.operands;
+        return &application.operands;
     }
     std::slice::from_ref(term)
 }
@@ -225,7 +227,9 @@ pub fn absolute(operand: Term) -> Option<Term> {
 /// Returns the result of an operation on these operands, simplified.
 fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     match (operation, operands.as_slice()) {
-        (Operation::Product, all) => all.iter().try_fold(constant(1), |result, factor| product(&result, factor)),
+        (Operation::Product, factors) => {
+            factors.iter().try_fold(constant(1), |result, factor| product(&result, factor))
+        }
         (Operation::Quotient, [left, right]) => quotient(left, right),
         (Operation::Remainder, [left, right]) => remainder(left, right),
         (Operation::Modulo, [left, right]) => modulo(left, right),
@@ -237,15 +241,16 @@ fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
 
 /// Substitutes terms for variables. Returns `None` on overflow, on division by 0, or if the result is too large.
 pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Term> {
-    let is_changed = |operand: &Term| any_place(operand, &mut |place| replace(place).is_some());
+    let is_changed = |operand: &Term| any_place(operand, &mut |variable| replace(variable).is_some());
     let mut result = constant(term.constant_term());
     for (atom, factor) in term.terms() {
         let replaced = match atom {
-            Atom::SymbolicVariable(place) => replace(*place).unwrap_or_else(|| place_term(*place)),
-            Atom::Applied(of) if !of.operands.iter().any(is_changed) => Affine::atom(atom.clone()),
-            Atom::Applied(of) => {
-                let operands = of.operands.iter().map(|operand| substitute(operand, replace)).collect::<Option<_>>()?;
-                apply(of.operation, operands)?
+            Atom::SymbolicVariable(variable) => replace(*variable).unwrap_or_else(|| place_term(*variable)),
+            Atom::Applied(application) if !application.operands.iter().any(is_changed) => Affine::atom(atom.clone()),
+            Atom::Applied(application) => {
+                let operands =
+                    application.operands.iter().map(|operand| substitute(operand, replace)).collect::<Option<_>>()?;
+                apply(application.operation, operands)?
             }
         };
         result = result.checked_add_multiple(&replaced, factor)?;
@@ -254,9 +259,9 @@ pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term
 }
 
 /// Appends the variables of a term to a list.
-pub fn places_of(term: &Term, found: &mut Vec<SymbolicVariable>) {
-    any_place(term, &mut |place| {
-        found.push(place);
+pub fn places_of(term: &Term, variables: &mut Vec<SymbolicVariable>) {
+    any_place(term, &mut |variable| {
+        variables.push(variable);
         false
     });
 }
@@ -264,8 +269,8 @@ pub fn places_of(term: &Term, found: &mut Vec<SymbolicVariable>) {
 /// Returns whether any variable of a term passes a test.
 pub fn any_place(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
     term.atoms().any(|atom| match atom {
-        Atom::SymbolicVariable(place) => test(*place),
-        Atom::Applied(of) => of.operands.iter().any(|operand| any_place(operand, test)),
+        Atom::SymbolicVariable(variable) => test(*variable),
+        Atom::Applied(application) => application.operands.iter().any(|operand| any_place(operand, test)),
     })
 }
 
@@ -274,27 +279,27 @@ pub fn value_of(term: &Term, values: &impl Fn(SymbolicVariable) -> i64) -> Optio
     let mut result = term.constant_term();
     for (atom, factor) in term.terms() {
         let value = match atom {
-            Atom::SymbolicVariable(place) => values(*place),
-            Atom::Applied(of) => value_of_applied(of, values)?,
+            Atom::SymbolicVariable(variable) => values(*variable),
+            Atom::Applied(application) => value_of_applied(application, values)?,
         };
         result = result.checked_add(factor.checked_mul(value)?)?;
     }
     Some(result)
 }
 
-fn value_of_applied(of: &Applied, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
+fn value_of_applied(application: &Applied, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
     let mut operands: SmallVec<[i64; 4]> = SmallVec::new();
-    for operand in &of.operands {
+    for operand in &application.operands {
         operands.push(value_of(operand, values)?);
     }
-    match (of.operation, operands.as_slice()) {
-        (Operation::Product, all) => all.iter().try_fold(1_i64, |result, factor| result.checked_mul(*factor)),
+    match (application.operation, operands.as_slice()) {
+        (Operation::Product, factors) => factors.iter().try_fold(1_i64, |result, factor| result.checked_mul(*factor)),
         (Operation::Quotient, &[left, right]) => left.checked_div(right),
         (Operation::Remainder, &[left, right]) => left.checked_rem(right),
         (Operation::Modulo, &[left, right]) => modulo_of(left, right),
         (Operation::Absolute, &[operand]) => operand.checked_abs(),
-        (Operation::Minimum, all) => all.iter().copied().min(),
-        (Operation::Maximum, all) => all.iter().copied().max(),
+        (Operation::Minimum, operand_values) => operand_values.iter().copied().min(),
+        (Operation::Maximum, operand_values) => operand_values.iter().copied().max(),
         (Operation::Quotient | Operation::Remainder | Operation::Modulo | Operation::Absolute, _) => None,
     }
 }
@@ -337,7 +342,7 @@ mod tests {
     fn term(tree: &Tree) -> Option<Term> {
         match tree {
             Tree::Number(value) => Some(constant(*value)),
-            Tree::SymbolicVariable(place) => Some(place_term(SymbolicVariable(*place))),
+            Tree::SymbolicVariable(variable) => Some(place_term(SymbolicVariable(*variable))),
             Tree::Sum(left, right) => sum(&term(left)?, &term(right)?),
             Tree::Apply(operation, operands) => {
                 apply(*operation, operands.iter().map(term).collect::<Option<Vec<_>>>()?)
@@ -345,14 +350,14 @@ mod tests {
         }
     }
 
-    fn value(tree: &Tree, at: &[i64; 3]) -> Option<i64> {
+    fn value(tree: &Tree, point: &[i64; 3]) -> Option<i64> {
         match tree {
             Tree::Number(value) => Some(*value),
-            Tree::SymbolicVariable(place) => Some(at[*place as usize]),
-            Tree::Sum(left, right) => value(left, at)?.checked_add(value(right, at)?),
+            Tree::SymbolicVariable(variable) => Some(point[*variable as usize]),
+            Tree::Sum(left, right) => value(left, point)?.checked_add(value(right, point)?),
             Tree::Apply(operation, operands) => {
                 let operands =
-                    operands.iter().map(|operand| value(operand, at).map(constant)).collect::<Option<_>>()?;
+                    operands.iter().map(|operand| value(operand, point).map(constant)).collect::<Option<_>>()?;
                 apply(*operation, operands)?.as_constant()
             }
         }
@@ -360,11 +365,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn terms_evaluate_like_their_operands(tree in trees(), at in prop::array::uniform3(-5..9_i64)) {
-            if let (Some(term), Some(expected)) = (term(&tree), value(&tree, &at)) {
-                let of = |place: SymbolicVariable| at[place.0 as usize];
-                prop_assert_eq!(value_of(&term, &of), Some(expected));
-                let replaced = substitute(&term, &|place| Some(constant(of(place))));
+        fn terms_evaluate_like_their_operands(tree in trees(), point in prop::array::uniform3(-5..9_i64)) {
+            if let (Some(term), Some(expected)) = (term(&tree), value(&tree, &point)) {
+                let valuation = |variable: SymbolicVariable| point[variable.0 as usize];
+                prop_assert_eq!(value_of(&term, &valuation), Some(expected));
+                let replaced = substitute(&term, &|variable| Some(constant(valuation(variable))));
                 prop_assert_eq!(replaced.and_then(|term| term.as_constant()), Some(expected));
             }
         }

@@ -106,9 +106,12 @@ impl<'p, 'c> Collector<'p, 'c> {
     pub fn map<T: Send>(&self, visit: &(dyn Fn(&FileView<'_>) -> T + Sync)) -> Vec<T> {
         let (project, replaced) = (self.project, self.replacement.map(FileView::path));
         let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
-        let one = |path: &&Path| catch_unwind(AssertUnwindSafe(|| project.read(path).ok().map(|view| visit(&view))));
-        let one = |path: &&Path| Traced::new(|| one(path));
-        let results = self.driver.map_or_else(|| paths.iter().map(one).collect(), |driver| driver.map(&paths, one));
+        let visit_file =
+            |path: &&Path| catch_unwind(AssertUnwindSafe(|| project.read(path).ok().map(|view| visit(&view))));
+        let visit_traced = |path: &&Path| Traced::new(|| visit_file(path));
+        let results = self
+            .driver
+            .map_or_else(|| paths.iter().map(visit_traced).collect(), |driver| driver.map(&paths, visit_traced));
         results.into_iter().flat_map(Traced::into_inner).flatten().chain(self.replacement.map(visit)).collect()
     }
 

@@ -19,7 +19,7 @@ pub struct DeclaredArrays<'t> {
 impl<'t> DeclaredArrays<'t> {
     /// Collects the declarations of a file.
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
-        let mut found = DeclaredArrays::default();
+        let mut arrays = DeclaredArrays::default();
         // Several statements of a unit can continue the same block.
         let mut blocks: BTreeMap<(Option<UnitId>, String), Vec<SymbolId>> = BTreeMap::new();
         for (id, statement) in tree.statements.iter_enumerated() {
@@ -28,32 +28,32 @@ impl<'t> DeclaredArrays<'t> {
             }
             for (entity, spec) in statement.kind.shapes() {
                 if let Some(symbol) = resolved.symbol_at(id, entity.name.name) {
-                    found.specs.insert(symbol, (id, spec));
+                    arrays.specs.insert(symbol, (id, spec));
                 }
             }
             if let StatementKind::Common(groups) = &statement.kind {
                 for group in groups {
                     let members = blocks.entry((tree.unit_of[id], block_name(tree, group))).or_default();
-                    let named = group.entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
-                    members.extend(named);
+                    let symbols = group.entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
+                    members.extend(symbols);
                 }
             }
         }
         for ((unit, block), members) in blocks {
-            found.members.entry(unit).or_default().extend(&members);
+            arrays.members.entry(unit).or_default().extend(&members);
             let mut offset = 0;
             for &member in &members {
-                let of = resolved.symbol(member);
+                let variable = resolved.symbol(member);
                 // After an array or a member of another type, the storage offset is unknown.
-                let is_plain =
+                let has_default_size =
                     |type_: camfort_semantics::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
-                let type_ = of.type_.filter(|type_| of.shape.is_none() && is_plain(*type_));
+                let type_ = variable.type_.filter(|type_| variable.shape.is_none() && has_default_size(*type_));
                 let Some(bytes) = type_.and_then(|type_| type_.bytes()) else { break };
-                found.common.insert(member, format!("/{block}/{offset}"));
+                arrays.common.insert(member, format!("/{block}/{offset}"));
                 offset += bytes;
             }
         }
-        found
+        arrays
     }
 
     /// Returns the declared shape of an array and the statement that declares it.

@@ -141,8 +141,8 @@ impl FatalProcedure {
             return Err(format!("'{text}' is not a procedure name"));
         }
         let Some(rest) = rest else { return Ok(FatalProcedure { name, only_if: None }) };
-        let inside = rest.trim().strip_suffix(')').and_then(|inside| inside.split_once('='));
-        let Some((argument, value)) = inside else {
+        let condition = rest.trim().strip_suffix(')').and_then(|condition| condition.split_once('='));
+        let Some((argument, value)) = condition else {
             return Err(format!("'{text}' should be name(argument = value)"));
         };
         let value = value.trim();
@@ -161,13 +161,13 @@ mod tests {
 
     #[test]
     fn a_fatal_procedure_may_have_an_argument() {
-        let plain = FatalProcedure { name: "endrun".to_owned(), only_if: None };
-        assert_eq!(FatalProcedure::parse("EndRun"), Ok(plain));
-        let only_if = FatalArgument { argument: "level".to_owned(), value: "fatal".to_owned() };
-        let conditional = FatalProcedure { name: "mom_error".to_owned(), only_if: Some(only_if) };
+        let unconditional_procedure = FatalProcedure { name: "endrun".to_owned(), only_if: None };
+        assert_eq!(FatalProcedure::parse("EndRun"), Ok(unconditional_procedure));
+        let condition = FatalArgument { argument: "level".to_owned(), value: "fatal".to_owned() };
+        let conditional = FatalProcedure { name: "mom_error".to_owned(), only_if: Some(condition) };
         assert_eq!(FatalProcedure::parse("mom_error(level = FATAL)"), Ok(conditional));
-        for wrong in ["", "a b", "a(", "a(b)", "a(=1)", "a(b=)"] {
-            assert!(FatalProcedure::parse(wrong).is_err(), "{wrong}");
+        for invalid_text in ["", "a b", "a(", "a(b)", "a(=1)", "a(b=)"] {
+            assert!(FatalProcedure::parse(invalid_text).is_err(), "{invalid_text}");
         }
     }
 }

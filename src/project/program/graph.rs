@@ -44,9 +44,9 @@ impl FileGraph {
         let calls = text.mentions.iter().map(|mention| {
             (scan.procedure_of(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed), mention.callee)
         });
-        let mut listed = FxHashSet::default();
+        let mut seen_calls = FxHashSet::default();
         for (caller, callee) in calls.chain(text.hidden.callees.iter().map(|&callee| (untimed, callee))) {
-            if listed.insert((caller, callee)) {
+            if seen_calls.insert((caller, callee)) {
                 procedures[caller].callees.push(callee);
             }
         }
@@ -230,7 +230,11 @@ impl CallGraph {
 
     /// Returns all called names as they are written, except for the names of procedure pointers and dummy procedures.
     pub(super) fn called_names(&self) -> FxHashSet<&str> {
-        self.targets.iter().filter(|it| it.form != CalleeForm::Indirect).map(|it| it.name.as_str()).collect()
+        self.targets
+            .iter()
+            .filter(|targets| targets.form != CalleeForm::Indirect)
+            .map(|targets| targets.name.as_str())
+            .collect()
     }
 
     /// Returns whether a procedure may directly call code outside the project.
@@ -255,13 +259,13 @@ impl CallGraph {
 
     /// Returns the procedures that are reachable from `start`. `add_next` adds the successors of a procedure to a list.
     pub(super) fn closure(&self, start: Vec<usize>, add_next: &dyn Fn(usize, &mut Vec<usize>)) -> FixedBitSet {
-        let (mut reached, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
+        let (mut reachable_nodes, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
         while let Some(node) = pending.pop() {
-            if !reached.put(node) {
+            if !reachable_nodes.put(node) {
                 add_next(node, &mut pending);
             }
         }
-        reached
+        reachable_nodes
     }
 }
 

@@ -17,7 +17,7 @@ pub struct InitialValues<'t> {
 impl<'t> InitialValues<'t> {
     /// Collects the initial values of a file.
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
-        let mut found = InitialValues::default();
+        let mut values = InitialValues::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             // The real build may give other values.
             if tree.source.is_replaceable(statement.span) {
@@ -26,20 +26,21 @@ impl<'t> InitialValues<'t> {
             #[expect(clippy::wildcard_enum_match_arm, reason = "an initial value that is not found here is unknown")]
             match &statement.kind {
                 StatementKind::TypeDeclaration(declaration) => {
-                    let of_type = if let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id)) {
+                    let enclosing_type = if let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id))
+                    {
                         type_name(tree, tree.constructs[construct].headers.first().copied())
                     } else {
                         None
                     };
                     for entity in &declaration.entities {
                         let Some(Initializer::Value(value)) = entity.initial.as_deref() else { continue };
-                        match (&of_type, resolved.symbol_at(id, entity.name.name)) {
-                            (Some(of_type), _) => {
-                                let key = (of_type.clone(), tree.names.text(entity.name.name).to_owned());
-                                found.components.insert(key, (id, value));
+                        match (&enclosing_type, resolved.symbol_at(id, entity.name.name)) {
+                            (Some(enclosing_type), _) => {
+                                let key = (enclosing_type.clone(), tree.names.text(entity.name.name).to_owned());
+                                values.components.insert(key, (id, value));
                             }
                             (None, Some(symbol)) => {
-                                found.variables.insert(symbol, (id, value));
+                                values.variables.insert(symbol, (id, value));
                             }
                             (None, None) => {}
                         }
@@ -48,28 +49,28 @@ impl<'t> InitialValues<'t> {
                 StatementKind::Parameter(constants) => {
                     for (name, value) in constants {
                         if let Some(symbol) = resolved.symbol_at(id, name.name) {
-                            found.variables.insert(symbol, (id, value));
+                            values.variables.insert(symbol, (id, value));
                         }
                     }
                 }
                 StatementKind::Data(sets) => {
                     for (variable, value) in sets.iter().flat_map(data_values) {
                         if let Some(symbol) = resolved.symbol_at(id, variable.name) {
-                            found.variables.insert(symbol, (id, value));
+                            values.variables.insert(symbol, (id, value));
                         }
                     }
                 }
                 _ => {}
             }
         }
-        for (&symbol, &value) in &found.variables {
+        for (&symbol, &value) in &values.variables {
             let unit = tree.unit_of[value.0].filter(|&unit| tree.units[unit].kind == UnitKind::Module);
             if let Some(unit) = unit {
                 let key = (tree.unit_path(unit), tree.names.text(resolved.symbol(symbol).name).to_owned());
-                found.modules.insert(key, value);
+                values.modules.insert(key, value);
             }
         }
-        found
+        values
     }
 
     /// Returns the initial value of a module's variable or named constant.

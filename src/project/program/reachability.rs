@@ -82,7 +82,8 @@ fn directive_words(source: &Prescanned) -> BTreeSet<String> {
     let definitions =
         inactive.filter_map(|line| line.trim_ascii().strip_prefix(b"#")?.trim_ascii().strip_prefix(b"define"));
     let replacements = definitions.flat_map(|definition| camfort_source::words(definition).skip(1));
-    let clauses = source.directives.iter().flat_map(|it| camfort_source::words(source.texts.bytes(it.span)));
+    let clauses =
+        source.directives.iter().flat_map(|directive| camfort_source::words(source.texts.bytes(directive.span)));
     replacements.chain(clauses).map(|word| String::from_utf8_lossy(word).to_ascii_lowercase()).collect()
 }
 
@@ -111,7 +112,7 @@ impl Reachability {
     /// Follows the calls from all entry points. `entries` must be in the same order as in the graph.
     pub(super) fn solve(graph: &CallGraph, entries: &[(&Path, &FileEntries)], project: &Project) -> Self {
         let (mut callers, mut files) = (Vec::new(), Vec::new());
-        for configurations in entries.chunk_by(|one, next| one.0 == next.0) {
+        for configurations in entries.chunk_by(|previous, next| previous.0 == next.0) {
             let (start, lacks_code) = (callers.len(), configurations.iter().any(|(_, file)| file.lacks_code));
             callers.extend(configurations.iter().flat_map(|(_, file)| &file.procedures).copied());
             files.push(FileNodes { path: configurations[0].0, nodes: start..callers.len(), lacks_code });
@@ -119,30 +120,32 @@ impl Reachability {
         let omitted = project.options().build.omitted(&Vec::from_iter(files.iter().map(|file| file.path)));
         let is_built = |file: &&FileNodes<'_>| !omitted.contains(file.path) || !project.includers(file.path).is_empty();
         let (built, unbuilt): (Vec<_>, Vec<_>) = files.iter().partition(is_built);
-        let nodes = |files: &[&FileNodes<'_>], wanted: Callers| -> Vec<usize> {
-            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == wanted).collect()
+        let nodes = |files: &[&FileNodes<'_>], caller_kind: Callers| -> Vec<usize> {
+            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == caller_kind).collect()
         };
-        let (layout, mains) = (project.options().headers.layout(), nodes(&built, Callers::System));
+        let (layout, main_programs) = (project.options().headers.layout(), nodes(&built, Callers::System));
         let reach =
             |start| graph.closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)));
         let mut by_home: FilesByHome<'_> = FxHashMap::default();
         built.iter().for_each(|&file| by_home.entry(layout.home(file.path)).or_default().push(file));
         // The main loop of a program may be written in C.
-        let mut drivers = mains.clone();
-        for (home, files) in &by_home {
-            let Some(home) = home else { continue };
-            let words = OtherWords::read(project, layout.other_sources_in(home));
+        let mut drivers = main_programs.clone();
+        for (program_directory, files) in &by_home {
+            let Some(program_directory) = program_directory else { continue };
+            let words = OtherWords::read(project, layout.other_sources_in(program_directory));
             drivers.extend(nodes(files, Callers::Public).into_iter().filter(|&node| words.has(graph.name(node))));
         }
         let libraries = libraries(by_home, &callers, &reach(drivers));
         let words = entries.iter().flat_map(|(_, file)| &file.directive_words);
-        let named = Vec::from_iter(words.flat_map(|word| graph.named(word)).copied());
-        let reached =
-            reach([mains, named, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)].concat());
+        let directive_targets = Vec::from_iter(words.flat_map(|word| graph.named(word)).copied());
+        let reachable_nodes = reach(
+            [main_programs, directive_targets, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)]
+                .concat(),
+        );
         let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
         let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
         let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();
-        Reachability { files, callers, reached, layout, other_words: TracedCell::default() }
+        Reachability { files, callers, reached: reachable_nodes, layout, other_words: TracedCell::default() }
     }
 
     /// Adds a hash of each unreached procedure, and one of the calls between such procedures.
@@ -150,7 +153,8 @@ impl Reachability {
         digests.add(key(""), &self.layout);
         for (path, (nodes, reason)) in &self.files {
             for node in nodes.clone().filter(|&node| !self.reached.contains(node)) {
-                let (name, callers) = (graph.name(node), Vec::from_iter(graph.callers(node).map(|it| graph.name(it))));
+                let (name, callers) =
+                    (graph.name(node), Vec::from_iter(graph.callers(node).map(|caller| graph.name(caller))));
                 digests.add(key(name), &(path, *reason as u8, graph.named(name).len()));
                 digests.add(key(""), &(name, self.callers[node] as u8, callers));
             }
@@ -161,8 +165,8 @@ impl Reachability {
     pub(super) fn reason(&self, graph: &CallGraph, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
         let name = view.tree().names.text(view.tree().unit_name(unit)?);
         key(name).record();
-        let (of_file, reason) = self.files.get(view.path())?;
-        let nodes = Vec::from_iter(of_file.clone().filter(|&node| graph.name(node) == name));
+        let (file_nodes, reason) = self.files.get(view.path())?;
+        let nodes = Vec::from_iter(file_nodes.clone().filter(|&node| graph.name(node) == name));
         if nodes.is_empty() || nodes.iter().any(|&node| self.reached.contains(node)) {
             return None;
         }
@@ -170,8 +174,9 @@ impl Reachability {
         let words =
             || self.other_words.get_or_init(|| OtherWords::read(view.project(), self.layout.other_sources.iter()));
         let is_named_elsewhere = |node: usize| self.callers[node] == Callers::Public && words().has(graph.name(node));
-        let ancestors = graph
-            .closure(nodes, &|node, next| next.extend(graph.callers(node).filter(|&it| !self.reached.contains(it))));
+        let ancestors = graph.closure(nodes, &|node, next| {
+            next.extend(graph.callers(node).filter(|&caller| !self.reached.contains(caller)))
+        });
         (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)
     }
 }
@@ -204,24 +209,30 @@ fn linked_callees(graph: &CallGraph, files: &[FileNodes<'_>], layout: &ProgramLa
     let path = |node: usize| files[index(node)].path;
     let is_near = |node: usize| path(node).parent() == path(caller).parent();
     let is_replaced = |callee: usize| {
-        let namesakes = graph.named(graph.name(callee));
+        let same_name_procedures = graph.named(graph.name(callee));
         let file = &files[index(callee)];
-        namesakes.iter().any(|other| !file.nodes.contains(other))
+        same_name_procedures.iter().any(|candidate| !file.nodes.contains(candidate))
             && layout.is_foreign(file.path, path(caller))
-            && namesakes.iter().any(|&other| is_near(other) && graph.callees(caller).any(|called| called == other))
+            && same_name_procedures
+                .iter()
+                .any(|&candidate| is_near(candidate) && graph.callees(caller).any(|target| target == candidate))
     };
     graph.callees(caller).filter(|&callee| !is_replaced(callee)).collect()
 }
 
-/// Returns the files whose public procedures may have callers outside the project. `used` holds the procedures that the
+/// Returns the files whose public procedures may have callers outside the project. `reachable_nodes` holds the procedures that the
 /// main programs reach.
-fn libraries<'f>(by_home: FilesByHome<'f>, callers: &[Callers], used: &FixedBitSet) -> Vec<&'f FileNodes<'f>> {
-    let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| used.contains(node));
+fn libraries<'f>(
+    by_home: FilesByHome<'f>,
+    callers: &[Callers],
+    reachable_nodes: &FixedBitSet,
+) -> Vec<&'f FileNodes<'f>> {
+    let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| reachable_nodes.contains(node));
     let mut libraries = Vec::new();
-    for (home, files) in by_home {
+    for (program_directory, files) in by_home {
         let public = files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == Callers::Public);
-        let is_application = home.is_some()
-            && 2 * public.clone().filter(|&node| used.contains(node)).count() >= public.count()
+        let is_application = program_directory.is_some()
+            && 2 * public.clone().filter(|&node| reachable_nodes.contains(node)).count() >= public.count()
             && !files.iter().any(|file| file.lacks_code && is_linked(file));
         libraries.extend(files.into_iter().filter(|file| !is_application || !is_linked(file)));
     }

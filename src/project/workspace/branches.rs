@@ -29,13 +29,13 @@ pub fn analyse_branches<O>(
     findings: fn(&mut O) -> &mut Vec<Finding>,
 ) -> (O, Vec<O>) {
     let mut primary = analyse(view);
-    let mut further: Vec<O> = view.configurations()[1..].iter().map(analyse).collect();
-    if !further.is_empty() {
+    let mut further_outcomes: Vec<O> = view.configurations()[1..].iter().map(analyse).collect();
+    if !further_outcomes.is_empty() {
         let take = |outcome: &mut O| std::mem::take(findings(outcome));
-        let lists = [&mut primary].into_iter().chain(&mut further).map(take).collect();
+        let lists = [&mut primary].into_iter().chain(&mut further_outcomes).map(take).collect();
         *findings(&mut primary) = merge(view, lists, &|view| take(&mut analyse(view)));
     }
-    (primary, further)
+    (primary, further_outcomes)
 }
 
 /// Returns the merged findings of all configurations of a file.
@@ -77,7 +77,7 @@ fn merge(
     let groups: Vec<FindingGroups> = lists.iter().map(|list| grouped(list.iter().cloned())).collect();
     let mut confirmation = FindingConfirmation { view, analyse, analysed: Vec::new(), parsed: Vec::new() };
     let (mut merged, mut reported) = (Vec::new(), FxHashSet::default());
-    for ((own_view, own_groups), list) in views.iter().zip(&groups).zip(&lists) {
+    for ((current_view, current_groups), list) in views.iter().zip(&groups).zip(&lists) {
         let (mut visited, mut combinations) = (FxHashSet::default(), None);
         for finding in list {
             let key = identity(finding);
@@ -89,17 +89,25 @@ fn merge(
                 .filter(|(view, _)| view.is_active(&finding.location.path, finding.location.start.line))
                 .map(|(_, groups)| groups.get(&key).and_then(|group| group.first()));
             let counterparts: Vec<Option<&Finding>> = counterparts.collect();
-            if is_harmless(finding) && counterparts.iter().flatten().any(|other| other.severity > Severity::Note) {
+            if is_harmless(finding)
+                && counterparts.iter().flatten().any(|counterpart| counterpart.severity > Severity::Note)
+            {
                 continue;
             }
             let accepted = if finding.rule.needs_all_configurations {
-                let agrees = |other: &Option<&Finding>| other.is_some_and(|other| other.notes == finding.notes);
-                counterparts.iter().all(agrees).then(|| own_groups[&key].clone())
-            } else if own_view.configuration().is_primary() || is_about_other_file(view, finding) {
-                Some(own_groups[&key].clone())
+                let has_same_notes = |counterpart: &Option<&Finding>| {
+                    counterpart.is_some_and(|counterpart| counterpart.notes == finding.notes)
+                };
+                counterparts.iter().all(has_same_notes).then(|| current_groups[&key].clone())
+            } else if current_view.configuration().is_primary() || is_about_other_file(view, finding) {
+                Some(current_groups[&key].clone())
             } else {
-                let named = || view.branch_model().named_combinations(own_view.configuration());
-                confirmation.confirm(own_view, combinations.get_or_insert_with(named), &own_groups[&key])
+                let named_combinations = || view.branch_model().named_combinations(current_view.configuration());
+                confirmation.confirm(
+                    current_view,
+                    combinations.get_or_insert_with(named_combinations),
+                    &current_groups[&key],
+                )
             };
             let Some(mut accepted) = accepted else { continue };
             if depends_on_combination(finding, &views, &lists) {
@@ -109,7 +117,7 @@ fn merge(
             }
             // A comment is only rewritten if the new text is right in every configuration.
             let fix = &accepted[0].fix;
-            if !counterparts.iter().all(|other| other.is_some_and(|other| other.fix == *fix)) {
+            if !counterparts.iter().all(|counterpart| counterpart.is_some_and(|counterpart| counterpart.fix == *fix)) {
                 accepted.iter_mut().for_each(|finding| finding.fix = None);
             }
             merged.extend(accepted);
@@ -128,12 +136,13 @@ fn is_harmless(finding: &Finding) -> bool {
 /// Returns whether a finding is a syntax error on a line that another configuration reads without an error. `lists`
 /// holds the findings of each view in `views`.
 fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], lists: &[Vec<Finding>]) -> bool {
-    let is_syntax_error =
-        |it: &Finding| [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT].contains(&it.rule);
+    let is_syntax_error = |candidate: &Finding| {
+        [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT].contains(&candidate.rule)
+    };
     let (path, line) = (&finding.location.path, finding.location.start.line);
-    let is_on_line = |other: &Finding| {
-        let Location { path: other_path, start, end, .. } = &other.location;
-        is_syntax_error(other) && other_path == path && (start.line..=end.line).contains(&line)
+    let is_on_line = |candidate: &Finding| {
+        let Location { path: candidate_path, start, end, .. } = &candidate.location;
+        is_syntax_error(candidate) && candidate_path == path && (start.line..=end.line).contains(&line)
     };
     is_syntax_error(finding)
         && views.iter().zip(lists).any(|(view, list)| view.is_active(path, line) && !list.iter().any(is_on_line))
@@ -161,34 +170,38 @@ impl FindingConfirmation<'_> {
     /// combination of macros that no single `#if` branch requires.
     fn confirm(
         &mut self,
-        further: &FileView<'_>,
+        further_view: &FileView<'_>,
         combinations: &mut NamedCombinations<'_>,
         group: &[Finding],
     ) -> Option<Vec<Finding>> {
         let finding = group.first()?;
         let marks = finding.marks.iter().map(|mark| &mark.location);
-        let places = [finding.suspect(), &finding.location].into_iter().chain(marks);
-        let places: Vec<_> = places.map(|location| (location.path.as_path(), location.start.line)).collect();
+        let locations = [finding.suspect(), &finding.location].into_iter().chain(marks);
+        let lines: Vec<_> = locations.map(|location| (location.path.as_path(), location.start.line)).collect();
         // A wrong specification must never go unreported, even if a limit is reached.
-        let unconfirmed = || keeps_severity(finding).then(|| with_condition(group, further.configuration()));
-        for (attempt, combination) in combinations.near(&places).enumerate() {
-            if combination == *further.configuration() {
-                return self.is_reliable(further, finding).then(|| with_condition(group, &combination));
+        let unconfirmed = || keeps_severity(finding).then(|| with_condition(group, further_view.configuration()));
+        for (attempt, combination) in combinations.near(&lines).enumerate() {
+            if combination == *further_view.configuration() {
+                return self.is_reliable(further_view, finding).then(|| with_condition(group, &combination));
             }
             let is_front_end = rules::ALL.contains(&finding.rule);
             let results = if is_front_end { &self.parsed } else { &self.analysed };
-            let (count, known) = (results.len(), results.iter().position(|(known, _)| *known == combination));
-            if known.is_none() && attempt == 0 && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS) {
+            let (count, cached_position) =
+                (results.len(), results.iter().position(|(cached_combination, _)| *cached_combination == combination));
+            if cached_position.is_none()
+                && attempt == 0
+                && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS)
+            {
                 return unconfirmed();
             }
-            if known.is_none() && attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
+            if cached_position.is_none() && attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
                 continue;
             }
-            if known.is_none() {
+            if cached_position.is_none() {
                 self.analyse_in(combination, is_front_end);
             }
             let results = if is_front_end { &self.parsed } else { &self.analysed };
-            let (combination, groups) = &results[known.unwrap_or(count)];
+            let (combination, groups) = &results[cached_position.unwrap_or(count)];
             if let Some(confirmed) = groups.get(&identity(finding))
                 && (is_harmless(finding) || !confirmed.iter().all(is_harmless))
             {
@@ -210,8 +223,8 @@ impl FindingConfirmation<'_> {
 
     /// Returns false if a finding is about code in a configuration whose constructs are unbalanced. Such a
     /// configuration cannot be compiled.
-    fn is_reliable(&self, further: &FileView<'_>, finding: &Finding) -> bool {
-        rules::ALL.contains(&finding.rule) || further.tree().unbalanced.len() <= self.view.tree().unbalanced.len()
+    fn is_reliable(&self, further_view: &FileView<'_>, finding: &Finding) -> bool {
+        rules::ALL.contains(&finding.rule) || further_view.tree().unbalanced.len() <= self.view.tree().unbalanced.len()
     }
 }
 

@@ -118,10 +118,10 @@ impl Exclusions {
 
     fn excludes_path(&self, path: &Path, root: &Path) -> bool {
         let below = path.strip_prefix(root).unwrap_or(path);
-        let whole = path.strip_prefix(".").unwrap_or(path);
+        let full_path = path.strip_prefix(".").unwrap_or(path);
         path.file_name().is_some_and(|name| self.names.is_match(name))
             || self.paths.is_match(below)
-            || self.paths.is_match(whole)
+            || self.paths.is_match(full_path)
             || self.is_excluded_below(path)
     }
 
@@ -130,20 +130,21 @@ impl Exclusions {
     pub fn skips(&self, root: &Path, below: &Path) -> bool {
         let mut path = root.to_path_buf();
         let names: Vec<_> = below.iter().collect();
-        names.iter().enumerate().any(|(at, name)| {
+        names.iter().enumerate().any(|(position, name)| {
             path.push(name);
-            skip_reason(&name.to_string_lossy(), at + 1 < names.len()).is_some() || self.excludes_path(&path, root)
+            skip_reason(&name.to_string_lossy(), position + 1 < names.len()).is_some()
+                || self.excludes_path(&path, root)
         })
     }
 
-    /// Returns whether a file is at or below one of the `given` paths and is not excluded.
-    pub fn leave(&self, given: &[PathBuf], file: &Path) -> bool {
+    /// Returns whether a file is at or below one of the `named_paths` paths and is not excluded.
+    pub fn leave(&self, named_paths: &[PathBuf], file: &Path) -> bool {
         let file = paths::resolved(file);
         let is_below = |path: &PathBuf| match file.strip_prefix(paths::resolved(path)) {
             Ok(below) => !self.skips(path, below),
             Err(_) => false,
         };
-        given.iter().any(is_below)
+        named_paths.iter().any(is_below)
     }
 
     fn is_excluded_below(&self, path: &Path) -> bool {
@@ -164,16 +165,16 @@ fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
 /// Finds the files to analyse at or below `paths`.
 pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let _phase = tracing::info_span!("discover").entered();
-    let mut found = DiscoveredFiles::default();
+    let mut discovered_files = DiscoveredFiles::default();
     for path in paths {
         match fs::metadata(path) {
-            Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut found),
-            Ok(_) => found.files.push(path.clone()),
-            Err(error) => found.unreadable.push((path.clone(), reason(&error))),
+            Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut discovered_files),
+            Ok(_) => discovered_files.files.push(path.clone()),
+            Err(error) => discovered_files.unreadable.push((path.clone(), reason(&error))),
         }
     }
     let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
-    let DiscoveredFiles { files, unreadable, skipped } = &mut found;
+    let DiscoveredFiles { files, unreadable, skipped } = &mut discovered_files;
     skipped.sort();
     let mut candidates = Vec::with_capacity(files.len());
     for path in files.drain(..) {
@@ -188,19 +189,19 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     candidates.sort_by_cached_key(|(path, _)| (path.is_symlink(), path.clone()));
     files.extend(candidates.into_iter().filter_map(|(path, real_path)| seen.insert(real_path).then_some(path)));
     files.sort();
-    found
+    discovered_files
 }
 
-/// Returns the remaining source files of the projects that contain the `given` paths. The files are spelled like the
+/// Returns the remaining source files of the projects that contain the `named_paths` paths. The files are spelled like the
 /// given ones: relative to the working directory, unless all given paths are absolute.
-pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-    let here = given.iter().any(|path| path.is_relative()).then(|| paths::real(Path::new(".")));
+pub fn rest_of_projects(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+    let working_directory = named_paths.iter().any(|path| path.is_relative()).then(|| paths::real(Path::new(".")));
     let mut real = RealPaths::default();
-    let given: HashSet<PathBuf> = given.iter().map(|path| real.real_path(path)).collect();
+    let named_files: HashSet<PathBuf> = named_paths.iter().map(|path| real.real_path(path)).collect();
     let mut files = find(exclusions.roots.projects(), exclusions).files;
-    files.retain(|path| !given.contains(&real.real_path(path)));
-    match here {
-        Some(here) => files.iter().map(|path| paths::relative(&here, path)).collect(),
+    files.retain(|path| !named_files.contains(&real.real_path(path)));
+    match working_directory {
+        Some(working_directory) => files.iter().map(|path| paths::relative(&working_directory, path)).collect(),
         None => files,
     }
 }
@@ -238,9 +239,9 @@ impl RealPaths {
     }
 }
 
-fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
+fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut DiscoveredFiles) {
     let (mut skipped, mut escaping) = (Vec::new(), Vec::new());
-    let wanted = |entry: &DirEntry| match exclusions.reason(entry, root).filter(|_| entry.depth() > 0) {
+    let is_wanted = |entry: &DirEntry| match exclusions.reason(entry, root).filter(|_| entry.depth() > 0) {
         Some(reason) => {
             if entry.file_type().is_dir() || is_fortran(entry.path()) {
                 skipped.push((entry.path().to_path_buf(), reason));
@@ -253,9 +254,11 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
         }
         None => true,
     };
-    for entry in WalkDir::new(root).follow_links(true).into_iter().filter_entry(wanted) {
+    for entry in WalkDir::new(root).follow_links(true).into_iter().filter_entry(is_wanted) {
         match entry {
-            Ok(entry) if entry.file_type().is_file() && is_fortran(entry.path()) => found.files.push(entry.into_path()),
+            Ok(entry) if entry.file_type().is_file() && is_fortran(entry.path()) => {
+                discovered_files.files.push(entry.into_path())
+            }
             Ok(_) => {}
             // A symbolic link to an ancestor directory adds no files.
             Err(error) if error.loop_ancestor().is_some() => {}
@@ -265,22 +268,22 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
                     continue;
                 }
                 if path.is_symlink() && error.io_error().is_some_and(|error| error.kind() == io::ErrorKind::NotFound) {
-                    found.skipped.push((path, SkipReason::DanglingLink));
+                    discovered_files.skipped.push((path, SkipReason::DanglingLink));
                 } else {
                     let reason = error.io_error().map_or_else(|| error.to_string(), reason);
-                    found.unreadable.push((path, reason));
+                    discovered_files.unreadable.push((path, reason));
                 }
             }
         }
     }
-    found.skipped.append(&mut skipped);
+    discovered_files.skipped.append(&mut skipped);
     // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
     let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.enclose(entry.path());
     escaping.retain(|link| {
         let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.reason(entry, root).is_none();
         WalkDir::new(link).into_iter().filter_entry(is_searched).flatten().any(is_lost)
     });
-    found.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
+    discovered_files.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
 }
 
 /// Returns the system's error message without its error number.
@@ -303,5 +306,5 @@ fn skip_reason(name: &str, is_directory: bool) -> Option<SkipReason> {
 /// Returns whether a path has a Fortran extension.
 pub fn is_fortran(path: &Path) -> bool {
     let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-    EXTENSIONS.iter().any(|known| known.eq_ignore_ascii_case(extension))
+    EXTENSIONS.iter().any(|fortran_extension| fortran_extension.eq_ignore_ascii_case(extension))
 }

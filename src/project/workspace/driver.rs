@@ -100,50 +100,50 @@ impl Driver {
         results
     }
 
-    /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of the `others`.
-    /// Calls `looked` after each file is indexed.
+    /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of the `other_files`.
+    /// Calls `on_indexed` after each file is indexed.
     pub fn project(
         &self,
         paths: &[PathBuf],
         indexed: &[PathBuf],
         options: SourceOptions,
-        others: OtherFiles<'_>,
+        other_files: OtherFiles<'_>,
         cache: Option<&ResultCache>,
-        mut looked: impl FnMut(),
+        mut on_indexed: impl FnMut(),
     ) -> Project {
         let _phase = tracing::info_span!("index", files = indexed.len()).entered();
-        let (mut modules, mut used, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
+        let (mut modules, mut used_modules, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
         let search = ModuleSearch::new(&options);
-        let look = |path: &PathBuf| match cache {
+        let index_file = |path: &PathBuf| match cache {
             Some(cache) => cache.get_or_compute_for(path, &|| search.look(path)),
             None => search.look(path),
         };
         self.each(
             indexed,
-            |path| (path.clone(), look(path)),
-            |(path, found)| {
-                inclusions.push((path, found.included));
-                modules.extend(found.modules);
-                used.extend(found.used);
-                looked();
+            |path| (path.clone(), index_file(path)),
+            |(path, file_modules)| {
+                inclusions.push((path, file_modules.included));
+                modules.extend(file_modules.modules);
+                used_modules.extend(file_modules.used);
+                on_indexed();
                 ControlFlow::<()>::Continue(())
             },
         );
-        let mut other_paths = match others {
-            OtherFiles::ForMissingModules(find) if lacks_modules(&modules, used) => find(),
+        let mut other_paths = match other_files {
+            OtherFiles::ForMissingModules(find) if lacks_modules(&modules, used_modules) => find(),
             OtherFiles::Always(find) => find(),
             OtherFiles::ForMissingModules(_) | OtherFiles::Never => Vec::new(),
         };
-        let found = self.map(&other_paths, look);
-        let found: Vec<Vec<ModuleSummary>> = found.into_iter().map(|file| file.modules).collect();
+        let other_file_modules = self.map(&other_paths, index_file);
+        let other_modules: Vec<Vec<ModuleSummary>> = other_file_modules.into_iter().map(|file| file.modules).collect();
         // A module or external function in the named files hides its namesakes, so that the user can choose among them.
-        let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
-        let is_hidden = |module: &ModuleSummary| !module.name.is_empty() && given.contains(&module.name);
-        let mut is_visible = found.iter().map(|modules| !modules.iter().any(is_hidden));
+        let given_modules: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
+        let is_hidden = |module: &ModuleSummary| !module.name.is_empty() && given_modules.contains(&module.name);
+        let mut is_visible = other_modules.iter().map(|modules| !modules.iter().any(is_hidden));
         other_paths.retain(|_| is_visible.next() == Some(true));
         let functions = modules.iter().flat_map(|module| &module.external_functions);
         let given_functions: HashSet<String> = functions.map(|function| function.name.clone()).collect();
-        for mut module in found.into_iter().flatten().filter(|module| !is_hidden(module)) {
+        for mut module in other_modules.into_iter().flatten().filter(|module| !is_hidden(module)) {
             module.external_functions.retain(|function| !given_functions.contains(&function.name));
             modules.push(module);
         }
@@ -160,15 +160,15 @@ impl Driver {
         mut take: impl FnMut(&T, Result<R, FileFailure>) -> ControlFlow<B>,
     ) -> Option<B> {
         let _phase = tracing::info_span!("analyse", files = files.len()).entered();
-        let one = |file: &T| {
+        let process_file = |file: &T| {
             let path = path(file);
             let _file = tracing::debug_span!("file", ?path).entered();
             let read = project.read(path);
             let view = read.map_err(|error| FileFailure::Unreadable(discovery::reason(&error)))?;
             catch_unwind(AssertUnwindSafe(|| work(file, &view))).map_err(|_| FileFailure::Internal)
         };
-        let mut taken = files.iter();
-        self.each(files, one, |result| match taken.next() {
+        let mut remaining_files = files.iter();
+        self.each(files, process_file, |result| match remaining_files.next() {
             Some(file) => take(file, result),
             None => ControlFlow::Continue(()),
         })

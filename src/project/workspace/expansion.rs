@@ -40,12 +40,13 @@ impl ExpansionCommand {
 
     /// Runs the command on the contents of a file. The error is a message for the user.
     pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
-        let called = self.text();
-        let failed = |why: String| format!("'{called}' could not expand this file, so it is read unexpanded: {why}");
+        let command = self.text();
+        let failed =
+            |reason: String| format!("'{command}' could not expand this file, so it is read unexpanded: {reason}");
         let output = self.output(path, text).map_err(|error| failed(super::discovery::reason(&error)))?;
         if !output.status.success() {
-            let said = String::from_utf8_lossy(&output.stderr);
-            let last = said.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("no reason given");
+            let error_output = String::from_utf8_lossy(&output.stderr);
+            let last = error_output.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("no reason given");
             return Err(failed(format!("{}, {}", output.status, last.trim())));
         }
         if text.len() + output.stdout.len() > MAX_BYTES {
@@ -110,37 +111,39 @@ impl ExpandedText {
         for span in lines(&text) {
             let line = slice(&text, span);
             let mut is_marker = false;
-            if let Some((at, file)) = marker(line) {
+            if let Some((marker_line, file)) = marker(line) {
                 is_marker = true;
                 in_root = root.get_or_insert_with(|| file.to_vec()) == file;
                 // Text from another file is attributed to the line that includes it.
-                number = if in_root { at.max(1) } else { number };
+                number = if in_root { marker_line.max(1) } else { number };
             }
-            let place = number.min(originals.len() as u32);
-            let from = originals.get(place as usize - 1).copied().unwrap_or_default();
-            let written = slice(original, from);
-            let first = from.start + (written.len() - written.trim_ascii_start().len()) as u32;
-            let is_same = in_root && !is_marker && written == line;
-            let count = uses.entry(place).or_default();
+            let original_number = number.min(originals.len() as u32);
+            let from = originals.get(original_number as usize - 1).copied().unwrap_or_default();
+            let original_line = slice(original, from);
+            let first = from.start + (original_line.len() - original_line.trim_ascii_start().len()) as u32;
+            let is_unchanged = in_root && !is_marker && original_line == line;
+            let count = uses.entry(original_number).or_default();
             *count += usize::from(!is_marker);
             expanded.push((
                 ExpandedLine {
                     start: span.start,
                     original: from,
                     first,
-                    is_same,
+                    is_same: is_unchanged,
                     is_first: *count == 1,
                     is_only: true,
                 },
-                place,
+                original_number,
             ));
             number += u32::from(in_root && !is_marker);
         }
         if root.is_none() && text != original {
             return None;
         }
-        let with_uses =
-            |(line, place): (ExpandedLine, u32)| ExpandedLine { is_only: uses.get(&place) == Some(&1), ..line };
+        let with_uses = |(line, original_number): (ExpandedLine, u32)| ExpandedLine {
+            is_only: uses.get(&original_number) == Some(&1),
+            ..line
+        };
         let lines = expanded.into_iter().map(with_uses).collect();
         Some(ExpandedText { text, original: original.to_vec(), lines })
     }

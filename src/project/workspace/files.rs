@@ -114,11 +114,11 @@ impl Files {
             if missing().contains(path) {
                 return Err(io::ErrorKind::NotFound.into());
             }
-            let found = self.read(path);
-            if found.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::NotFound) {
+            let result = self.read(path);
+            if result.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::NotFound) {
                 missing().insert(path.to_path_buf());
             }
-            found
+            result
         })
     }
 
@@ -166,10 +166,10 @@ mod tests {
     #[cfg(unix)]
     #[test]
     fn endless_files_are_not_read() {
-        let of = |path: &str| read(Path::new(path)).map(|bytes| bytes.len()).map_err(|error| error.to_string());
-        assert_eq!(of("/dev/zero"), Err("not a regular file".to_owned()));
+        let length_of = |path: &str| read(Path::new(path)).map(|bytes| bytes.len()).map_err(|error| error.to_string());
+        assert_eq!(length_of("/dev/zero"), Err("not a regular file".to_owned()));
         #[cfg(target_os = "linux")]
-        assert_eq!(of("/proc/self/status"), Ok(0));
-        assert_eq!(of("/"), Err("not a regular file".to_owned()));
+        assert_eq!(length_of("/proc/self/status"), Ok(0));
+        assert_eq!(length_of("/"), Err("not a regular file".to_owned()));
     }
 }

@@ -74,14 +74,14 @@ pub struct FileForms {
 impl FileForms {
     /// Compiles the globs, which are relative to the absolute path `base`. If several globs match a file, later
     /// settings override earlier ones, and lists are concatenated. The error is the first invalid glob, with its index.
-    pub fn new(base: PathBuf, special: Vec<SpecialFiles>) -> Result<Self, (usize, globset::Error)> {
+    pub fn new(base: PathBuf, special_files: Vec<SpecialFiles>) -> Result<Self, (usize, globset::Error)> {
         let mut globs = GlobSetBuilder::new();
-        for (number, files) in special.iter().enumerate() {
+        for (number, files) in special_files.iter().enumerate() {
             let glob = GlobBuilder::new(&paths::glob_below(&files.glob)).literal_separator(true).build();
             globs.add(glob.map_err(|error| (number, error))?);
         }
         let globs = globs.build().map_err(|error| (0, error))?;
-        Ok(FileForms { base, globs, special })
+        Ok(FileForms { base, globs, special: special_files })
     }
 
     /// Returns the overrides in order.
@@ -120,22 +120,22 @@ mod tests {
 
     #[test]
     fn the_last_glob_that_matches_wins_key_by_key() {
-        let here = paths::resolved(Path::new("."));
-        let special = vec![
+        let working_directory = paths::resolved(Path::new("."));
+        let special_files = vec![
             special("*.inc", Some(FormChoice::Fixed), None),
             special("old/**", Some(FormChoice::Fixed), Some(FixedLineLength::Unlimited)),
             special("./old/new/*", Some(FormChoice::Free), None),
         ];
-        let forms = FileForms::new(here.clone(), special).expect("globs");
-        let of = |path: &Path| {
+        let forms = FileForms::new(working_directory.clone(), special_files).expect("globs");
+        let layout_of = |path: &Path| {
             let file = forms.special_file(path);
             (file.form.unwrap_or(FormChoice::Auto), file.fixed_line_length.unwrap_or_default())
         };
-        assert_eq!(of(Path::new("a.f90")), (FormChoice::Auto, FixedLineLength::Auto));
-        assert_eq!(of(Path::new("deep/down/a.inc")), (FormChoice::Fixed, FixedLineLength::Auto));
-        assert_eq!(of(Path::new("./old/../old/x/a.f90")), (FormChoice::Fixed, FixedLineLength::Unlimited));
-        assert_eq!(of(&here.join("old/new/a.f90")), (FormChoice::Free, FixedLineLength::Unlimited));
-        assert_eq!(of(Path::new("../old/a.f90")), (FormChoice::Auto, FixedLineLength::Auto));
+        assert_eq!(layout_of(Path::new("a.f90")), (FormChoice::Auto, FixedLineLength::Auto));
+        assert_eq!(layout_of(Path::new("deep/down/a.inc")), (FormChoice::Fixed, FixedLineLength::Auto));
+        assert_eq!(layout_of(Path::new("./old/../old/x/a.f90")), (FormChoice::Fixed, FixedLineLength::Unlimited));
+        assert_eq!(layout_of(&working_directory.join("old/new/a.f90")), (FormChoice::Free, FixedLineLength::Unlimited));
+        assert_eq!(layout_of(Path::new("../old/a.f90")), (FormChoice::Auto, FixedLineLength::Auto));
     }
 
     #[test]

@@ -19,28 +19,28 @@ const MAX_RIVALS: usize = 3;
 
 /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
 pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> Vec<Finding> {
-    let mut found: Vec<UnplacedFinding> = Vec::new();
+    let mut findings: Vec<UnplacedFinding> = Vec::new();
     for (span, note) in &tree.source.notes {
         let is_customary =
             matches!(note, SourceNote::AmbiguousInclude { .. }) && project.options().headers.has_variants();
-        let doubt = is_customary.then_some(ReadingReason::ManyVersions);
-        found.push(UnplacedFinding { doubt, ..of_source(tree, note, *span) });
+        let reason = is_customary.then_some(ReadingReason::ManyVersions);
+        findings.push(UnplacedFinding { doubt: reason, ..of_source(tree, note, *span) });
     }
     let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
-    for SyntaxFault { rule, span, message, doubt } in syntax_faults(tree, &is_included) {
-        found.push(UnplacedFinding { doubt, ..UnplacedFinding::new(rule, span, message) });
+    for SyntaxFault { rule, span, message, doubt: reason } in syntax_faults(tree, &is_included) {
+        findings.push(UnplacedFinding { doubt: reason, ..UnplacedFinding::new(rule, span, message) });
     }
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
             NameNote::ModuleNotFound(module) => (format!("Module '{module}' was not found"), module),
             NameNote::CircularUse(cycle) => (format!("Modules use each other: {cycle}"), cycle),
         };
-        found.push(UnplacedFinding {
+        findings.push(UnplacedFinding {
             cause: Some(cause.clone()),
             ..UnplacedFinding::new(&rules::MODULE_NOT_FOUND, *span, message)
         });
     }
-    summarised(tree, found)
+    summarised(tree, findings)
 }
 
 /// A finding whose span has not been converted to a path, line and column yet.
@@ -72,8 +72,8 @@ fn of_source(tree: &Tree, note: &SourceNote, span: Span) -> UnplacedFinding {
         SourceNote::AmbiguousInclude { file, rivals } => {
             ambiguous_include(file, &tree.source.texts.text_at(span.start).path, rivals, span)
         }
-        SourceNote::FormGuessed { used } => {
-            let form = match used {
+        SourceNote::FormGuessed { used: used_form } => {
+            let form = match used_form {
                 SourceForm::Fixed => "fixed",
                 SourceForm::Free => "free",
             };
@@ -97,19 +97,22 @@ fn of_source(tree: &Tree, note: &SourceNote, span: Span) -> UnplacedFinding {
 
 /// Reports an ambiguous include file (F008) at the start of the file that is used, so that all files which include it
 /// give the same finding.
-fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) -> UnplacedFinding {
+fn ambiguous_include(name: &str, chosen_file: &Path, rivals: &[PathBuf], span: Span) -> UnplacedFinding {
     if rivals.is_empty() {
         let message = format!("This template is used because '{name}' was not found, so its constants are unknown");
         let help = Some(format!("make '{name}' from the template, or pass its directory to -I"));
         return UnplacedFinding { help, ..UnplacedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) };
     }
-    let listed: Vec<String> = rivals.iter().take(MAX_RIVALS).map(|path| format!("'{}'", paths::text(path))).collect();
-    let more = rivals.len() - listed.len();
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-    let message =
-        format!("The nearest '{name}' is used, but the project has other versions: {}{more}", listed.join(", "));
+    let quoted_paths: Vec<String> =
+        rivals.iter().take(MAX_RIVALS).map(|path| format!("'{}'", paths::text(path))).collect();
+    let omitted_count = rivals.len() - quoted_paths.len();
+    let suffix = if omitted_count > 0 { format!(" and {omitted_count} more") } else { String::new() };
+    let message = format!(
+        "The nearest '{name}' is used, but the project has other versions: {}{suffix}",
+        quoted_paths.join(", ")
+    );
     let depth = Path::new(name).iter().filter(|part| *part != ".").count();
-    let directory = used.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
+    let directory = chosen_file.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
     let help = format!(
         "confirm this choice with '-I {}', or pass the directory of another version to -I",
         directory.as_deref().unwrap_or(".")
@@ -118,30 +121,36 @@ fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) ->
 }
 
 /// Limits the number of findings per rule, and adds one finding that counts the omitted ones.
-fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
+fn summarised(tree: &Tree, unplaced_findings: Vec<UnplacedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {
-        let mut of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
-        if of_rule.len() > MAX_OF_A_RULE {
+        let mut rule_findings: Vec<&UnplacedFinding> =
+            unplaced_findings.iter().filter(|finding| finding.rule == *rule).collect();
+        if rule_findings.len() > MAX_OF_A_RULE {
             // Neither notes nor repeated causes may displace a warning.
             let mut causes = BTreeSet::new();
-            let (first, rest): (Vec<&UnplacedFinding>, Vec<_>) = of_rule.into_iter().partition(|found| {
-                found.doubt.is_none() && found.cause.clone().is_none_or(|cause| causes.insert(cause))
+            let (first, rest): (Vec<&UnplacedFinding>, Vec<_>) = rule_findings.into_iter().partition(|finding| {
+                finding.doubt.is_none() && finding.cause.clone().is_none_or(|cause| causes.insert(cause))
             });
-            of_rule = [first, rest].concat();
+            rule_findings = [first, rest].concat();
         }
-        for UnplacedFinding { rule, span, message, cause, help, doubt } in of_rule.iter().take(MAX_OF_A_RULE) {
+        for UnplacedFinding { rule, span, message, cause, help, doubt: reason } in
+            rule_findings.iter().take(MAX_OF_A_RULE)
+        {
             let mut finding = Finding::new(rule, Location::from_span(&tree.source.texts, *span), message.clone());
             (finding.cause, finding.help) = (cause.clone(), help.clone());
-            if let Some(doubt) = doubt {
-                finding.lower(doubt.clone());
+            if let Some(reason) = reason {
+                finding.lower(reason.clone());
             }
             findings.push(finding);
         }
-        if of_rule.len() > MAX_OF_A_RULE
+        if rule_findings.len() > MAX_OF_A_RULE
             && let Some(last) = findings.last_mut()
         {
-            last.remark(format!("{} more findings of this rule follow in this file", of_rule.len() - MAX_OF_A_RULE));
+            last.remark(format!(
+                "{} more findings of this rule follow in this file",
+                rule_findings.len() - MAX_OF_A_RULE
+            ));
         }
     }
     findings

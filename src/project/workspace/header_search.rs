@@ -71,8 +71,8 @@ impl HeaderSearch {
     /// Returns a search with the same exclusions below other directories.
     #[must_use]
     pub fn below(&self, directories: &[PathBuf]) -> Self {
-        let moved = |index: &Arc<HeaderIndex>| HeaderSearch::new(directories, Arc::clone(&index.exclusions));
-        self.0.as_ref().map(moved).unwrap_or_default()
+        let relocate = |index: &Arc<HeaderIndex>| HeaderSearch::new(directories, Arc::clone(&index.exclusions));
+        self.0.as_ref().map(relocate).unwrap_or_default()
     }
 
     /// Returns the programs in the searched directories.
@@ -104,11 +104,12 @@ impl HeaderSearch {
     pub(super) fn has_variants(&self) -> bool {
         let is_header = |name: &OsString| {
             let extension = Path::new(name).extension().unwrap_or_default();
-            HEADER_EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
+            HEADER_EXTENSIONS.iter().any(|header_extension| extension.eq_ignore_ascii_case(header_extension))
         };
         self.0.as_ref().is_some_and(|index| {
-            let namesakes = || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
-            *index.has_variants.get_or_init(|| namesakes() > MAX_CHANCE_NAMESAKES)
+            let duplicate_name_count =
+                || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
+            *index.has_variants.get_or_init(|| duplicate_name_count() > MAX_CHANCE_NAMESAKES)
         })
     }
 
@@ -117,33 +118,35 @@ impl HeaderSearch {
     /// the working directory. The files of other programs do not count, and a template is the last resort.
     pub(super) fn find(&self, source: &Path, name: &str) -> Option<HeaderChoice> {
         let index = self.0.as_ref()?;
-        let (all, layout) = (index.candidates(name), &index.layout().0);
-        let candidates = Vec::from_iter(all.iter().filter(|(path, _)| !layout.is_foreign(path, source)));
-        let shown = |path: &Path| paths::below(&index.working_directory, path);
-        let single = |path: &Path| HeaderChoice { path: shown(path), rivals: Vec::new() };
-        if let [(only, _)] = candidates[..] {
-            return Some(single(only));
+        let (all_candidates, layout) = (index.candidates(name), &index.layout().0);
+        let candidates = Vec::from_iter(all_candidates.iter().filter(|(path, _)| !layout.is_foreign(path, source)));
+        let display_path = |path: &Path| paths::below(&index.working_directory, path);
+        let single = |path: &Path| HeaderChoice { path: display_path(path), rivals: Vec::new() };
+        if let [(path, _)] = candidates[..] {
+            return Some(single(path));
         }
         let samples = layout.samples_of(Path::new(name)).filter(|path| !layout.is_foreign(path, source));
         let source = LazyCell::new(|| paths::real(source));
         let distance = |path: &Path| {
-            let shared = path.components().zip(source.components()).take_while(|(one, other)| one == other).count();
+            let shared = path.components().zip(source.components()).take_while(|(left, right)| left == right).count();
             (Reverse(shared), path.components().count())
         };
         let Some((nearest, hash)) = candidates.iter().min_by_key(|(path, _)| distance(path)) else {
             return Some(single(samples.min_by_key(|path| distance(path))?));
         };
         // A header beside the source is the right one, unless it is a default that experiments further down replace.
-        let is_deeper = |other: &PathBuf| other.components().count() > nearest.components().count();
-        let is_default =
-            || candidates.iter().all(|(path, other)| other == hash || is_deeper(path)) && self.has_variants();
+        let is_deeper = |path: &PathBuf| path.components().count() > nearest.components().count();
+        let is_default = || {
+            candidates.iter().all(|(path, candidate_hash)| candidate_hash == hash || is_deeper(path))
+                && self.has_variants()
+        };
         // Parallel trees, such as `river/inc` and `lake/inc`, each have their own version.
         let Reverse(depth) = distance(nearest).0;
         let is_parallel = |path: &PathBuf| path.components().skip(depth).eq(nearest.components().skip(depth));
         let is_settled = nearest.parent() == source.parent() && !is_default()
             || candidates.iter().all(|(path, _)| is_parallel(path));
-        let rivals = candidates.iter().filter(|(_, other)| other != hash && !is_settled);
-        Some(HeaderChoice { path: shown(nearest), rivals: rivals.map(|(path, _)| shown(path)).collect() })
+        let rivals = candidates.iter().filter(|(_, candidate_hash)| candidate_hash != hash && !is_settled);
+        Some(HeaderChoice { path: display_path(nearest), rivals: rivals.map(|(path, _)| display_path(path)).collect() })
     }
 }
 
@@ -158,27 +161,27 @@ impl HeaderIndex {
 
     fn candidates(&self, name: &str) -> HeaderCandidates {
         record_header(name);
-        let known = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(candidates) = known().get(name) {
+        let cache = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(candidates) = cache().get(name) {
             return Arc::clone(candidates);
         }
         let suffix = paths::below(Path::new(""), Path::new(name));
-        let namesakes = suffix.file_name().and_then(|file_name| self.files().get(file_name));
-        let matching = namesakes.into_iter().flatten().filter(|path| path.ends_with(&suffix));
+        let same_name_files = suffix.file_name().and_then(|file_name| self.files().get(file_name));
+        let matching = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
         let hashed = matching.filter_map(|path| Some((path.clone(), digest(&files::read(path).ok()?))));
         let candidates: HeaderCandidates = Arc::new(hashed.collect());
-        known().insert(name.to_owned(), Arc::clone(&candidates));
+        cache().insert(name.to_owned(), Arc::clone(&candidates));
         candidates
     }
 
     fn files(&self) -> &FxHashMap<OsString, Vec<PathBuf>> {
         self.files.get_or_init(|| {
             let walk = |directory: &PathBuf| discovery::files_of_any_kind(directory, &self.exclusions);
-            let mut all: Vec<PathBuf> = self.directories.iter().flat_map(walk).collect();
-            all.sort();
-            all.dedup();
+            let mut all_files: Vec<PathBuf> = self.directories.iter().flat_map(walk).collect();
+            all_files.sort();
+            all_files.dedup();
             let mut by_name: FxHashMap<OsString, Vec<PathBuf>> = FxHashMap::default();
-            for path in all {
+            for path in all_files {
                 by_name.entry(path.file_name().unwrap_or_default().to_owned()).or_default().push(path);
             }
             by_name

@@ -81,9 +81,9 @@ impl<R> OrderState<R> {
 }
 
 impl<R> ResultQueue<R> {
-    fn new(items: usize, most: usize) -> Self {
+    fn new(items: usize, capacity: usize) -> Self {
         let state = OrderState { taken: 0, results: VecDeque::new(), waiting: 0, stopped: false };
-        ResultQueue { state: Mutex::new(state), ready: Condvar::new(), room: Condvar::new(), items, most }
+        ResultQueue { state: Mutex::new(state), ready: Condvar::new(), room: Condvar::new(), items, most: capacity }
     }
 
     fn state(&self) -> MutexGuard<'_, OrderState<R>> {
@@ -108,12 +108,12 @@ impl<R> ResultQueue<R> {
 
     fn end(&self, number: usize, result: thread::Result<R>) {
         let mut state = self.state();
-        let place = number - state.taken;
-        state.results[place] = Some(result);
+        let slot = number - state.taken;
+        state.results[slot] = Some(result);
         let is_first_ready = matches!(state.results.front(), Some(Some(_)));
-        let is_worth_it = state.results.len() >= RESULTS_AT_ONCE || state.begun() == self.items;
+        let should_notify = state.results.len() >= RESULTS_AT_ONCE || state.begun() == self.items;
         drop(state);
-        if is_first_ready && is_worth_it {
+        if is_first_ready && should_notify {
             self.ready.notify_one();
         }
     }
@@ -161,7 +161,7 @@ mod tests {
     #[test]
     fn results_come_in_the_order_of_the_items() {
         let items: Vec<usize> = (0..2000).collect();
-        let mut taken = Vec::new();
+        let mut results = Vec::new();
         let work = |&item: &usize| {
             if item % 7 == 0 {
                 thread::yield_now();
@@ -169,47 +169,47 @@ mod tests {
             item * 2
         };
         let broken = in_order(&threads(), &items, work, |result| {
-            taken.push(result);
+            results.push(result);
             ControlFlow::<()>::Continue(())
         });
         assert_eq!(broken, None);
-        assert_eq!(taken, items.iter().map(|item| item * 2).collect::<Vec<_>>());
+        assert_eq!(results, items.iter().map(|item| item * 2).collect::<Vec<_>>());
     }
 
     #[test]
     fn no_more_items_are_begun_than_there_is_room_for() {
         let items = vec![(); 10_000];
         let begun = AtomicUsize::new(0);
-        let mut taken = 0;
+        let mut result_count = 0;
         let broken = in_order(
             &threads(),
             &items,
             |()| begun.fetch_add(1, Ordering::SeqCst),
             |_| {
-                taken += 1;
-                assert!(begun.load(Ordering::SeqCst) < taken + 3 * ITEMS_PER_THREAD + 1);
-                if taken == 500 { ControlFlow::Break("enough") } else { ControlFlow::Continue(()) }
+                result_count += 1;
+                assert!(begun.load(Ordering::SeqCst) < result_count + 3 * ITEMS_PER_THREAD + 1);
+                if result_count == 500 { ControlFlow::Break("enough") } else { ControlFlow::Continue(()) }
             },
         );
-        assert_eq!((broken, taken), (Some("enough"), 500));
+        assert_eq!((broken, result_count), (Some("enough"), 500));
         assert!(begun.load(Ordering::SeqCst) < 500 + 3 * ITEMS_PER_THREAD + 1);
     }
 
     #[test]
     fn a_panic_is_propagated() {
         let items: Vec<usize> = (0..1000).collect();
-        let mut taken = 0;
-        let all = catch_unwind(AssertUnwindSafe(|| {
+        let mut result_count = 0;
+        let outcome = catch_unwind(AssertUnwindSafe(|| {
             in_order(
                 &threads(),
                 &items,
                 |&item| assert!(item != 300),
                 |()| {
-                    taken += 1;
+                    result_count += 1;
                     ControlFlow::<()>::Continue(())
                 },
             )
         }));
-        assert_eq!((all.is_err(), taken), (true, 300));
+        assert_eq!((outcome.is_err(), result_count), (true, 300));
     }
 }

@@ -74,7 +74,7 @@ impl ProgramLayout {
         let directory = file.parent().filter(|_| !self.program_directories.is_empty())?;
         let find = || {
             let real = paths::real(&directory.join("."));
-            real.ancestors().find(|&around| self.program_directories.contains(around)).map(Path::to_path_buf)
+            real.ancestors().find(|&ancestor| self.program_directories.contains(ancestor)).map(Path::to_path_buf)
         };
         let mut homes = self.homes.lock().unwrap_or_else(PoisonError::into_inner);
         homes.entry(directory.as_os_str().to_owned()).or_insert_with(find).clone()
@@ -82,7 +82,8 @@ impl ProgramLayout {
 
     /// Returns the other sources that lie directly in a directory.
     pub(crate) fn other_sources_in(&self, directory: &Path) -> impl Iterator<Item = &PathBuf> {
-        let below = self.other_sources.range(directory.to_path_buf()..).take_while(move |it| it.starts_with(directory));
+        let below =
+            self.other_sources.range(directory.to_path_buf()..).take_while(move |path| path.starts_with(directory));
         below.filter(move |path| path.parent() == Some(directory))
     }
 
@@ -91,21 +92,24 @@ impl ProgramLayout {
     /// Tools and tests often borrow files from the principal program, but it does not borrow from them. A program
     /// therefore shares its files with the programs that lie deeper in the tree.
     pub(crate) fn is_foreign(&self, file: &Path, user: &Path) -> bool {
-        let Some(home) = self.home(file) else { return false };
-        let Some(own) = self.home(user) else { return self.is_private_copy(file) };
+        let Some(file_home) = self.home(file) else { return false };
+        let Some(user_home) = self.home(user) else { return self.is_private_copy(file) };
         let is_shared = || {
-            let has_name = |name: &&str| home.file_name().is_some_and(|it| it.eq_ignore_ascii_case(name));
-            home.starts_with(&own)
-                || home.components().count() < own.components().count()
-                || home.parent() == own.parent() && SHARED_DIRECTORIES.iter().any(has_name)
+            let has_name = |name: &&str| {
+                file_home.file_name().is_some_and(|directory_name| directory_name.eq_ignore_ascii_case(name))
+            };
+            file_home.starts_with(&user_home)
+                || file_home.components().count() < user_home.components().count()
+                || file_home.parent() == user_home.parent() && SHARED_DIRECTORIES.iter().any(has_name)
         };
-        !own.starts_with(&home) && (self.is_private_copy(file) || !is_shared())
+        !user_home.starts_with(&file_home) && (self.is_private_copy(file) || !is_shared())
     }
 
     /// Returns whether a file of one program has a template outside that program. Other programs then make their own
     /// version of the file.
     pub(super) fn is_private_copy(&self, file: &Path) -> bool {
-        self.templates_of(file).any(|template| self.home(file).is_some_and(|home| !template.starts_with(home)))
+        self.templates_of(file)
+            .any(|template| self.home(file).is_some_and(|program_directory| !template.starts_with(program_directory)))
     }
 
     /// Returns the templates that can be read in place of a file with this name, in path order.
@@ -119,7 +123,8 @@ impl ProgramLayout {
 }
 
 fn has_extension(path: &Path, extensions: &[&str]) -> bool {
-    path.extension().is_some_and(|own| extensions.iter().any(|known| own.eq_ignore_ascii_case(known)))
+    path.extension()
+        .is_some_and(|extension| extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate)))
 }
 
 /// Returns whether the first program unit of a text is a main program. One that follows other units is usually a test

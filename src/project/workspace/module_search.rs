@@ -56,11 +56,11 @@ impl<'o> ModuleSearch<'o> {
         let openings = Openings::from_text(&bytes);
         let may_export = self.may_export(path, &bytes, &openings);
         let modules = if may_export { self.summaries(path, &bytes, &openings) } else { Vec::new() };
-        let mut used = HashSet::new();
-        used.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
+        let mut used_modules = HashSet::new();
+        used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
         let mut included = HashSet::new();
-        self.note_used(&self.source(path), path, &openings, &mut used, &mut included);
-        FileModules { modules, used, included }
+        self.note_used(&self.source(path), path, &openings, &mut used_modules, &mut included);
+        FileModules { modules, used: used_modules, included }
     }
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
@@ -70,16 +70,16 @@ impl<'o> ModuleSearch<'o> {
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
         let scope = if openings.function && !openings.module { BranchScope::Code } else { BranchScope::Declarations };
-        let mut further = Vec::new();
+        let mut variants = Vec::new();
         for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
             let tree = parse_declarations_in(path, bytes, self.options, &configuration);
             let variant = names::summarise(&tree);
             if variant != summaries {
-                further.extend(variant);
+                variants.extend(variant);
             }
         }
-        if !further.is_empty() {
-            summaries.extend(names::merge_branches([summaries.clone(), further].concat()));
+        if !variants.is_empty() {
+            summaries.extend(names::merge_branches([summaries.clone(), variants].concat()));
         }
         summaries
     }
@@ -109,15 +109,15 @@ impl<'o> ModuleSearch<'o> {
         source: &IncludingSource<'_>,
         path: &Path,
         openings: &Openings,
-        used: &mut HashSet<String>,
+        used_modules: &mut HashSet<String>,
         seen: &mut HashSet<PathBuf>,
     ) {
-        used.extend(openings.used.iter().cloned());
+        used_modules.extend(openings.used.iter().cloned());
         for name in openings.included.iter().flatten() {
             if let Some((included, openings)) = self.openings_of_included(source, path, name)
                 && seen.insert(included.clone())
             {
-                self.note_used(source, &included, &openings, used, seen);
+                self.note_used(source, &included, &openings, used_modules, seen);
             }
         }
     }
@@ -129,16 +129,16 @@ impl<'o> ModuleSearch<'o> {
         including: &Path,
         name: &str,
     ) -> Option<(PathBuf, Arc<Openings>)> {
-        let known = || self.included.lock().unwrap_or_else(PoisonError::into_inner);
+        let cache = || self.included.lock().unwrap_or_else(PoisonError::into_inner);
         let in_project =
             std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
         paths_of_included(including, name, &source.include_path).chain(in_project).find_map(|path| {
             record_file(&path);
-            let found = known().get(&path).cloned();
-            let openings = found.unwrap_or_else(|| {
+            let cached_openings = cache().get(&path).cloned();
+            let openings = cached_openings.unwrap_or_else(|| {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.enclose(&path));
                 let openings = bytes.map(|bytes| Arc::new(Openings::from_text(&bytes)));
-                known().insert(path.clone(), openings.clone());
+                cache().insert(path.clone(), openings.clone());
                 openings
             });
             Some((path, openings?))
@@ -164,8 +164,8 @@ impl<'o> ModuleSearch<'o> {
         let prescan = |configuration: &Configuration| first_prescan(path, bytes, self.options, configuration);
         let has_module = |source: &Prescanned| memmem::find(&source.cooked, MODULE).is_some();
         let primary = prescan(&Configuration::default());
-        let further = || self.further_configurations(path, bytes, &primary, BranchScope::Code);
-        has_module(&primary) || further().iter().any(|configuration| has_module(&prescan(configuration)))
+        let further_configurations = || self.further_configurations(path, bytes, &primary, BranchScope::Code);
+        has_module(&primary) || further_configurations().iter().any(|configuration| has_module(&prescan(configuration)))
     }
 
     /// Returns whether the included files may contain the word MODULE. `seen` holds the files visited so far.
@@ -203,7 +203,7 @@ mod tests {
 
     /// Returns whether the first of the given files, each a path with its text, may export something.
     fn may_be_known(files: &'static [(&str, &str)], defines: &[&str]) -> bool {
-        let read = |path: &Path| match files.iter().find(|(of, _)| path == Path::new(of)) {
+        let read = |path: &Path| match files.iter().find(|(file_name, _)| path == Path::new(file_name)) {
             Some((_, text)) => Ok(text.as_bytes().to_vec()),
             None => Err(io::Error::from(io::ErrorKind::NotFound)),
         };

@@ -39,7 +39,7 @@ impl Openings {
             let line = &rest[..length];
             openings.note(line);
             let end = text.len() - rest.len() + length;
-            while let Some(semicolon) = semicolons.next_if(|&at| at < end) {
+            while let Some(semicolon) = semicolons.next_if(|&offset| offset < end) {
                 openings.note(&text[semicolon + 1..end]);
             }
             rest = rest.get(length + 1..).unwrap_or_default();
@@ -145,7 +145,7 @@ fn begins_with(text: &[u8], word: &[u8]) -> bool {
 /// Returns whether a text contains a lower-case word, ignoring case.
 pub(super) fn holds_word(text: &[u8], word: &[u8]) -> bool {
     let first = word[0];
-    memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|at| begins_with(&text[at..], word))
+    memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|offset| begins_with(&text[offset..], word))
 }
 
 /// Returns whether the macros in `text` use token pasting.

@@ -71,8 +71,9 @@ impl SourceOptions {
     pub(super) fn include_path(&self, source: &Path) -> Vec<PathBuf> {
         let mut directories = self.include_directories.clone();
         if let Some(build) = self.build.options(source) {
-            let here = std::env::current_dir().unwrap_or_default();
-            directories.extend(build.include_directories.iter().map(|directory| paths::below(&here, directory)));
+            let working_directory = std::env::current_dir().unwrap_or_default();
+            directories
+                .extend(build.include_directories.iter().map(|directory| paths::below(&working_directory, directory)));
         }
         directories
     }

@@ -62,17 +62,22 @@ impl Order {
     }
 
     /// Finds the strongly connected components of a file and of all its dependencies. The caller may pass the file's
-    /// view if it already has one. `alone` is called for each file that is not in a cycle, after the file's
+    /// view if it already has one. `on_acyclic_file` is called for each file that is not in a cycle, after the file's
     /// dependencies, unless another thread has reached the file first.
     pub(super) fn explore(
         &self,
         project: &Project,
-        asks: FileDependencies<'_>,
+        dependencies_of: FileDependencies<'_>,
         file: &Path,
         view: Option<&FileView<'_>>,
-        alone: &dyn Fn(&FileView<'_>),
+        on_acyclic_file: &dyn Fn(&FileView<'_>),
     ) {
-        self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
+        self.visit(
+            &Exploration { project, asks: dependencies_of, alone: on_acyclic_file },
+            file,
+            view,
+            &mut SearchPath::default(),
+        );
     }
 
     /// Visits a file in Tarjan's algorithm. Returns the lowest stack index of an unfinished file that this file depends
@@ -82,30 +87,32 @@ impl Order {
         exploration: &Exploration<'_>,
         file: &Path,
         view: Option<&FileView<'_>>,
-        way: &mut SearchPath,
+        search_path: &mut SearchPath,
     ) -> Option<usize> {
-        if let Some(&number) = way.numbers.get(file) {
+        if let Some(&number) = search_path.numbers.get(file) {
             return Some(number);
         }
         if self.position(file).is_some() {
             return None;
         }
-        let number = way.open.len();
-        way.numbers.insert(file.to_path_buf(), number);
+        let number = search_path.open.len();
+        search_path.numbers.insert(file.to_path_buf(), number);
         let read = if view.is_none() { exploration.project.read(file).ok() } else { None };
         let view = view.or(read.as_ref());
         let find = || view.map(exploration.asks).unwrap_or_default().into();
         let dependencies = self.dependencies.get_or_init(file.to_path_buf(), find);
-        way.open.push((file.to_path_buf(), Arc::clone(&dependencies)));
-        let mut least = number;
-        for needed in dependencies.iter() {
-            least = self.visit(exploration, needed, None, way).map_or(least, |other| least.min(other));
+        search_path.open.push((file.to_path_buf(), Arc::clone(&dependencies)));
+        let mut low_link = number;
+        for dependency in dependencies.iter() {
+            low_link = self
+                .visit(exploration, dependency, None, search_path)
+                .map_or(low_link, |dependency_link| low_link.min(dependency_link));
         }
-        if least < number {
-            return Some(least);
+        if low_link < number {
+            return Some(low_link);
         }
-        let closed = way.open.split_off(number);
-        way.numbers.retain(|_, open| *open < number);
+        let closed = search_path.open.split_off(number);
+        search_path.numbers.retain(|_, open| *open < number);
         let is_alone = closed.len() == 1;
         if self.close(closed)
             && let Some(view) = view.filter(|_| is_alone)
@@ -132,7 +139,7 @@ impl Order {
 /// Returns the dependencies among the sorted `files` that remain when the heuristic of Eades, Lin and Smyth (1993) has
 /// broken all cycles.
 fn without_feedback_edges(files: &[(PathBuf, Arc<[PathBuf]>)]) -> Vec<Vec<PathBuf>> {
-    let index = |file: &PathBuf| files.binary_search_by(|(other, _)| other.cmp(file)).ok();
+    let index = |file: &PathBuf| files.binary_search_by(|(path, _)| path.cmp(file)).ok();
     let edges_from = |from: usize| files[from].1.iter().filter_map(index).map(move |to| (from, to));
     let graph = DiGraph::<(), (), usize>::from_edges((0..files.len()).flat_map(edges_from));
     let feedback: HashSet<_> = greedy_feedback_arc_set(&graph).map(|edge| edge.id()).collect();

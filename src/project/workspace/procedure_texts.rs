@@ -29,22 +29,25 @@ impl ProcedureTexts {
             use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
             matches!(tree.units[*unit].kind, MainProgram | Subroutine | Function | ModuleProcedure)
         };
-        let outermost =
-            |unit: UnitId| std::iter::successors(Some(unit), |&it| tree.units[it].parent).filter(is_procedure).last();
+        let outermost = |unit: UnitId| {
+            std::iter::successors(Some(unit), |&inner| tree.units[inner].parent).filter(is_procedure).last()
+        };
         let owners: Vec<Option<UnitId>> = tree.units.indices().map(outermost).collect();
-        let mut outside = WideHasher::default();
+        let mut context_hasher = WideHasher::default();
         for id in tree.statements.indices() {
             // The END of a module moves whenever a line is added to any of its procedures.
             let is_elsewhere = |unit: UnitId| owners[unit.index()].is_some() || tree.units[unit].last == id;
             if !tree.unit_of[id].is_some_and(is_elsewhere) {
-                hash_statement(tree, id, None, &mut outside);
+                hash_statement(tree, id, None, &mut context_hasher);
             }
         }
-        let (outside, mut by_unit) = (outside.digest(), vec![0; owners.len()]);
+        let (context_digest, mut by_unit) = (context_hasher.digest(), vec![0; owners.len()]);
         for unit in tree.units.indices().filter(|&unit| owners[unit.index()] == Some(unit)) {
-            by_unit[unit.index()] = digest(&(outside, tree.unit_path(unit), digest_of_procedure(tree, resolved, unit)));
+            by_unit[unit.index()] =
+                digest(&(context_digest, tree.unit_path(unit), digest_of_procedure(tree, resolved, unit)));
         }
-        let by_unit: Vec<u128> = owners.iter().map(|owner| owner.map_or(outside, |it| by_unit[it.index()])).collect();
+        let by_unit: Vec<u128> =
+            owners.iter().map(|owner| owner.map_or(context_digest, |owner| by_unit[owner.index()])).collect();
         ProcedureTexts { all: by_unit.iter().copied().collect(), by_unit }
     }
 
@@ -72,8 +75,8 @@ fn digest_of_procedure(tree: &Tree, resolved: &Resolved, unit: UnitId) -> u128 {
         });
     }
     let directives = &tree.source.directives;
-    let start = directives.partition_point(|it| it.statements_before as usize <= first);
-    for directive in directives[start..].iter().take_while(|it| it.statements_before as usize <= last) {
+    let start = directives.partition_point(|directive| directive.statements_before as usize <= first);
+    for directive in directives[start..].iter().take_while(|directive| directive.statements_before as usize <= last) {
         (tree.source.texts.bytes(directive.span), &directive.expansion).hash(&mut hasher);
     }
     hasher.digest()
@@ -83,11 +86,11 @@ fn digest_of_procedure(tree: &Tree, resolved: &Resolved, unit: UnitId) -> u128 {
 fn hash_statement(tree: &Tree, id: StatementId, previous: Option<Span>, hasher: &mut WideHasher) {
     let (texts, logical) = (&tree.source.texts, &tree.source.statements[id.index()]);
     let text = texts.text_at(logical.span.start);
-    let follows = |previous: &Span| (text.base..=logical.span.start).contains(&previous.end);
-    let start = previous.filter(follows).map(|previous| previous.end);
+    let is_in_same_text = |previous: &Span| (text.base..=logical.span.start).contains(&previous.end);
+    let start = previous.filter(is_in_same_text).map(|previous| previous.end);
     if start.is_none() {
         (text.path.as_os_str(), text.line_column(logical.span.start - text.base)).hash(hasher);
     }
-    let written = texts.bytes(Span::new(start.unwrap_or(logical.span.start), logical.span.end));
-    (tree.source.text(logical), written, logical.label, tree.source.is_replaceable(logical.span)).hash(hasher);
+    let source_text = texts.bytes(Span::new(start.unwrap_or(logical.span.start), logical.span.end));
+    (tree.source.text(logical), source_text, logical.label, tree.source.is_replaceable(logical.span)).hash(hasher);
 }

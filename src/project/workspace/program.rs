@@ -54,7 +54,7 @@ impl Program {
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
         match &self.revision {
             Some(revision) => !revision.different.contains_key(&file.path),
-            None => self.options.files.read(&file.path).is_ok_and(|own| own == bytes),
+            None => self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes),
         }
     }
 
@@ -62,28 +62,34 @@ impl Program {
     /// source file that includes such a file counts as changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
         let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
-        let is_other = |path: &Path| !discovery::is_fortran(path);
+        let is_not_fortran = |path: &Path| !discovery::is_fortran(path);
         if let Some(revision) = &self.revision {
-            return revision.different.keys().filter(|path| is_other(path)).filter_map(|path| stem(path)).collect();
+            return revision
+                .different
+                .keys()
+                .filter(|path| is_not_fortran(path))
+                .filter_map(|path| stem(path))
+                .collect();
         }
-        let others = |program: &Program| {
-            let mut found: HashMap<PathBuf, PathBuf> = HashMap::new();
+        let non_fortran_files = |program: &Program| {
+            let mut files: HashMap<PathBuf, PathBuf> = HashMap::new();
             for root in &program.roots {
                 for entry in WalkDir::new(root).into_iter().filter_map(Result::ok) {
-                    let is_small = entry.metadata().is_ok_and(|of| of.is_file() && of.len() <= MAX_INCLUDE);
-                    if is_small && is_other(entry.path()) {
+                    let is_small =
+                        entry.metadata().is_ok_and(|metadata| metadata.is_file() && metadata.len() <= MAX_INCLUDE);
+                    if is_small && is_not_fortran(entry.path()) {
                         let below = entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf();
-                        found.insert(below, entry.into_path());
+                        files.insert(below, entry.into_path());
                     }
                 }
             }
-            found
+            files
         };
-        let (mine, theirs) = (others(self), others(other));
+        let (own_files, other_files) = (non_fortran_files(self), non_fortran_files(other));
         let read = |path: Option<&PathBuf>| path.and_then(|path| files::read(path).ok());
-        let is_changed = |below: &&PathBuf| read(mine.get(*below)) != read(theirs.get(*below));
+        let is_changed = |below: &&PathBuf| read(own_files.get(*below)) != read(other_files.get(*below));
         let mut names: Vec<String> =
-            mine.keys().chain(theirs.keys()).filter(is_changed).filter_map(|path| stem(path)).collect();
+            own_files.keys().chain(other_files.keys()).filter(is_changed).filter_map(|path| stem(path)).collect();
         names.sort();
         names.dedup();
         names
@@ -107,7 +113,7 @@ pub struct Versions {
 /// When none of the paths exists in that directory, or no file is found.
 pub fn with_directory(
     base: &Path,
-    named: &[PathBuf],
+    named_paths: &[PathBuf],
     options: &SourceOptions,
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
@@ -115,26 +121,26 @@ pub fn with_directory(
         let below = if path.is_relative() { base.join(path) } else { PathBuf::new() };
         match below.exists() && !path.is_absolute() {
             true => Some(below),
-            false if named.len() == 1 && path.is_dir() => Some(base.to_path_buf()),
+            false if named_paths.len() == 1 && path.is_dir() => Some(base.to_path_buf()),
             false => None,
         }
     };
     let mut programs = (Vec::new(), Vec::new());
     let mut roots = (Vec::new(), Vec::new());
-    for path in named {
+    for path in named_paths {
         let label = |root: &Path, file: &Path| {
             let below = file.strip_prefix(root).unwrap_or(file);
-            let whole = if named.len() == 1 { below.to_path_buf() } else { path.join(below) };
-            paths::text(&whole)
+            let full_path = if named_paths.len() == 1 { below.to_path_buf() } else { path.join(below) };
+            paths::text(&full_path)
         };
         if let Some(before) = counterpart(path) {
-            let found = discovery::find(std::slice::from_ref(&before), exclusions);
-            let of = |file: PathBuf| SourceFile { name: label(&before, &file), path: file };
-            programs.0.extend(found.files.into_iter().map(of));
+            let old_files = discovery::find(std::slice::from_ref(&before), exclusions);
+            let source_file = |file: PathBuf| SourceFile { name: label(&before, &file), path: file };
+            programs.0.extend(old_files.files.into_iter().map(source_file));
             roots.0.push(before);
         }
-        let found = discovery::find(std::slice::from_ref(path), exclusions);
-        programs.1.extend(found.files.into_iter().map(|file| SourceFile { name: label(path, &file), path: file }));
+        let new_files = discovery::find(std::slice::from_ref(path), exclusions);
+        programs.1.extend(new_files.files.into_iter().map(|file| SourceFile { name: label(path, &file), path: file }));
         roots.1.push(path.clone());
     }
     if roots.0.is_empty() {
@@ -145,9 +151,9 @@ pub fn with_directory(
     }
     let mut base_options = options.clone();
     for directory in &mut base_options.include_directories {
-        let there = base.join(&*directory);
-        if directory.is_relative() && there.exists() {
-            *directory = there;
+        let base_directory = base.join(&*directory);
+        if directory.is_relative() && base_directory.exists() {
+            *directory = base_directory;
         }
     }
     let program = |files, options, roots| Program { files, options, revision: None, roots };
@@ -165,20 +171,25 @@ pub fn with_directory(
 /// When there is no such revision.
 pub fn with_revision(
     name: &str,
-    named: &[PathBuf],
+    named_paths: &[PathBuf],
     files: Vec<PathBuf>,
     options: &SourceOptions,
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
-    let revision = revision::read(name, named.first().map_or(Path::new("."), PathBuf::as_path))?;
-    let now = Program::below(files, options, &revision.root);
-    Ok(Versions { before: of_revision(revision, named, options, exclusions), now })
+    let revision = revision::read(name, named_paths.first().map_or(Path::new("."), PathBuf::as_path))?;
+    let current_program = Program::below(files, options, &revision.root);
+    Ok(Versions { before: of_revision(revision, named_paths, options, exclusions), now: current_program })
 }
 
 /// Creates the program of a revision. Unchanged files are read from the work tree.
-fn of_revision(revision: Revision, named: &[PathBuf], options: &SourceOptions, exclusions: &Exclusions) -> Program {
+fn of_revision(
+    revision: Revision,
+    named_paths: &[PathBuf],
+    options: &SourceOptions,
+    exclusions: &Exclusions,
+) -> Program {
     let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
-    let sources = revision.sources(named, exclusions);
+    let sources = revision.sources(named_paths, exclusions);
     let files = sources.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
     Program { files, options: revision.source_options(options), revision: Some(revision), roots: Vec::new() }
 }

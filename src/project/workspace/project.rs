@@ -61,9 +61,9 @@ impl Project {
         let mut modules = Vec::new();
         let mut inclusions = Vec::new();
         for path in paths {
-            let found = search.look(path);
-            modules.extend(found.modules);
-            inclusions.push((path.clone(), found.included));
+            let file_modules = search.look(path);
+            modules.extend(file_modules.modules);
+            inclusions.push((path.clone(), file_modules.included));
         }
         Project::new(paths, modules, options).with_inclusions(inclusions)
     }
@@ -74,7 +74,8 @@ impl Project {
         let (merged, primary): (Vec<_>, Vec<_>) = modules.into_iter().partition(|module| module.is_merged);
         // The files of one directory belong to the same programs, so a small run need not look at the whole tree.
         let mut directories = primary.iter().map(|module| &module.file).chain(paths).map(|file| file.parent());
-        let is_spread = !primary.is_empty() && directories.next().is_some_and(|it| directories.any(|next| next != it));
+        let is_spread =
+            !primary.is_empty() && directories.next().is_some_and(|first| directories.any(|next| next != first));
         let layout = if is_spread { options.headers.layout() } else { Arc::default() };
         let targets = Arc::new(ModuleTargets { build: Arc::clone(&options.build), layout });
         let index = |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&targets) as Arc<dyn BuildTargets>));
@@ -138,9 +139,9 @@ impl Project {
     /// Keeps only the included files that `is_own` accepts as part of the project.
     #[must_use]
     pub fn owning(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
-        let mut known: HashMap<PathBuf, bool> = HashMap::new();
+        let mut cache: HashMap<PathBuf, bool> = HashMap::new();
         for (_, included) in &mut self.inclusions {
-            included.retain(|path| *known.entry(path.clone()).or_insert_with(|| is_own(path)));
+            included.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_own(path)));
         }
         self
     }
@@ -152,7 +153,9 @@ impl Project {
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
             let mut includers: HashMap<PathBuf, Vec<PathBuf>> = HashMap::new();
-            for (including, path) in self.inclusions.iter().flat_map(|(by, all)| all.iter().map(move |one| (by, one))) {
+            for (including, path) in self.inclusions.iter().flat_map(|(includer, included_files)| {
+                included_files.iter().map(move |included_file| (includer, included_file))
+            }) {
                 let real = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok());
                 if let Some(real) = real {
                     includers.entry(real.clone()).or_default().push(including.clone());
@@ -202,12 +205,16 @@ impl Project {
             return false;
         }
         // The file may use any module, directly or through others.
-        let of_modules = || {
+        let collect_module_switches = || {
             varying_files_key().record();
             self.varying_files.iter().flat_map(|file| self.switches(file).0.clone()).collect()
         };
-        let (own, of_modules) = (self.switches(file), self.module_switches.get_or_init(of_modules));
-        configuration.overrides.iter().any(|one| own.0.contains(&one.name) || of_modules.contains(&one.name))
+        let (own_switches, module_switches) =
+            (self.switches(file), self.module_switches.get_or_init(collect_module_switches));
+        configuration
+            .overrides
+            .iter()
+            .any(|setting| own_switches.0.contains(&setting.name) || module_switches.contains(&setting.name))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.
@@ -258,7 +265,7 @@ impl Project {
     /// Returns a copy of the project in which one file has a different text.
     pub(super) fn with_text(&self, path: &Path, text: &[u8]) -> Project {
         let (path, text) = (path.to_path_buf(), text.to_vec());
-        let overlay = move |asked: &Path| (asked == path).then(|| text.clone());
+        let overlay = move |requested_path: &Path| (requested_path == path).then(|| text.clone());
         let files = self.options.files.clone().with_overlay(overlay);
         Project::new(&[], Vec::new(), SourceOptions { files, ..self.options.clone() })
     }

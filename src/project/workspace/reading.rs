@@ -41,8 +41,8 @@ pub fn parse(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
 
 /// Parses a file in a configuration.
 pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, configuration: &Configuration) -> Tree {
-    let reading = PendingFile::new(path, bytes, options, configuration);
-    reading.parse_from(reading.first_prescan())
+    let file = PendingFile::new(path, bytes, options, configuration);
+    file.parse_from(file.first_prescan())
 }
 
 /// Parses the declarations of a file. Executable statements are omitted if the source form and line length can be
@@ -58,14 +58,14 @@ pub(super) fn parse_declarations_in(
     options: &SourceOptions,
     configuration: &Configuration,
 ) -> Tree {
-    let reading = PendingFile::new(path, bytes, options, configuration);
-    let source = reading.first_prescan();
-    let may_be_wide = source.form == SourceForm::Fixed && has_long_lines(reading.text());
-    if may_be_wide && reading.length == FixedLineLength::Auto {
-        return reading.parse_from(source);
+    let file = PendingFile::new(path, bytes, options, configuration);
+    let source = file.first_prescan();
+    let may_be_wide = source.form == SourceForm::Fixed && has_long_lines(file.text());
+    if may_be_wide && file.length == FixedLineLength::Auto {
+        return file.parse_from(source);
     }
     let tree = nesting::parse_declarations(source);
-    if may_be_in_other_form(&tree) { reading.parse_from(tree.source) } else { tree }
+    if may_be_in_other_form(&tree) { file.parse_from(tree.source) } else { tree }
 }
 
 /// Prescans a file with the first guess at its source form and line length.
@@ -96,8 +96,8 @@ pub(super) fn prescan_like(
 /// Returns the conditions of a file's preprocessor branches. The file is read in the source form `form`.
 pub(super) fn branch_model(path: &Path, bytes: &[u8], form: SourceForm, options: &SourceOptions) -> BranchModel {
     let primary = Configuration::default();
-    let reading = PendingFile::new(path, bytes, options, &primary);
-    BranchModel::new(path, reading.text(), form, &reading.prescan_options(reading.first_layout()))
+    let file = PendingFile::new(path, bytes, options, &primary);
+    BranchModel::new(path, file.text(), form, &file.prescan_options(file.first_layout()))
 }
 
 /// A file that is about to be read.
@@ -118,16 +118,26 @@ struct PendingFile<'f> {
 
 impl<'f> PendingFile<'f> {
     fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
-        let special = options.forms.special_file(path);
-        let expansion = special.expansion.map(|command| command.expand(path, bytes));
+        let special_file = options.forms.special_file(path);
+        let expansion = special_file.expansion.map(|command| command.expand(path, bytes));
         let build = options.build.options(path);
         let chosen_form = Some(options.form).filter(|&form| form != FormChoice::Auto);
         let chosen_length = Some(options.fixed_line_length).filter(|&length| length != FixedLineLength::Auto);
-        let form = special.form.or(chosen_form).or_else(|| build?.form).unwrap_or_default();
+        let form = special_file.form.or(chosen_form).or_else(|| build?.form).unwrap_or_default();
         let length =
-            special.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
+            special_file.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
         let build_defines = build.map_or(&[][..], |build| &build.defines);
-        PendingFile { path, bytes, options, configuration, special, build_defines, expansion, form, length }
+        PendingFile {
+            path,
+            bytes,
+            options,
+            configuration,
+            special: special_file,
+            build_defines,
+            expansion,
+            form,
+            length,
+        }
     }
 
     /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
@@ -224,14 +234,14 @@ impl<'f> PendingFile<'f> {
         if is_parsed {
             return tree;
         }
-        let better = alternatives(text, &tree, self.form, self.length)
+        let best_alternative = alternatives(text, &tree, self.form, self.length)
             .into_iter()
             .map(|layout| (self.parse(self.prescan(layout)), layout))
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
-            .filter(|(other, _)| failures(other) * 4 < failed && may_replace(text, other, &tree))
-            .min_by_key(|(other, _)| failures(other));
-        match better {
-            Some((other, layout)) => with_note(other, self.path, layout),
+            .filter(|(alternative, _)| failures(alternative) * 4 < failed && may_replace(text, alternative, &tree))
+            .min_by_key(|(alternative, _)| failures(alternative));
+        match best_alternative {
+            Some((alternative, layout)) => with_note(alternative, self.path, layout),
             None => tree,
         }
     }
@@ -240,13 +250,13 @@ impl<'f> PendingFile<'f> {
 /// Adds notes to a tree if the source form or line length in `layout` differs from the one that the file's name
 /// suggests.
 fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
-    let used = tree.source.form;
+    let used_form = tree.source.form;
     let notes = &mut tree.source.notes;
     notes.retain(|(_, note)| !matches!(note, SourceNote::FormGuessed { .. }));
-    if form_of_extension(path).is_some_and(|suggested| suggested != used) {
-        notes.insert(0, (Span::default(), SourceNote::FormGuessed { used }));
+    if form_of_extension(path).is_some_and(|suggested| suggested != used_form) {
+        notes.insert(0, (Span::default(), SourceNote::FormGuessed { used: used_form }));
     }
-    if layout.columns == Some(EXTENDED_COLUMNS) && used == SourceForm::Fixed {
+    if layout.columns == Some(EXTENDED_COLUMNS) && used_form == SourceForm::Fixed {
         notes.insert(0, (Span::default(), SourceNote::LineLengthGuessed { columns: EXTENDED_COLUMNS }));
     }
     tree
@@ -256,11 +266,11 @@ fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
 /// belongs to that form. One typing error is not enough evidence.
 const FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
-/// Returns whether `other`, a parse of the file with another source form or line length, may replace `tree`. If the
+/// Returns whether `alternative`, a parse of the file with another source form or line length, may replace `tree`. If the
 /// source form changes, the lines must be valid in the new form, no loop or END may be lost, and no text after column
 /// 72 may become code.
-fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
-    let form = other.source.form;
+fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
+    let form = alternative.source.form;
     if form == tree.source.form {
         return true;
     }
@@ -268,17 +278,18 @@ fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
     let (allowed, is_required) = may_be_in(form, bytes);
     // A complete parse is evidence for free form, but not for fixed form, which ignores blanks and so accepts typing
     // errors.
-    let is_complete = form == SourceForm::Free && failures(other) == 0;
+    let is_complete = form == SourceForm::Free && failures(alternative) == 0;
     let is_required = is_required || is_complete && has_statement_in_column_six(bytes);
     // Without its blanks, almost anything looks like the use of an undefined macro, so that is not evidence.
-    let macros =
-        |tree: &Tree| tree.statements.iter().filter(|one| matches!(one.kind, StatementKind::MacroStatement(_))).count();
-    let guessed = macros(other).saturating_sub(macros(tree));
+    let macros = |tree: &Tree| {
+        tree.statements.iter().filter(|statement| matches!(statement.kind, StatementKind::MacroStatement(_))).count()
+    };
+    let guessed = macros(alternative).saturating_sub(macros(tree));
     allowed
         && (is_required || is_complete || failures(tree) >= FAILURES_WITHOUT_EVIDENCE + guessed)
         && (is_required || form == SourceForm::Fixed || !has_long_lines(bytes))
-        && loops(other) >= loops(tree)
-        && other.unbalanced.len() <= tree.unbalanced.len()
+        && loops(alternative) >= loops(tree)
+        && alternative.unbalanced.len() <= tree.unbalanced.len()
 }
 
 /// Returns whether a line other than a plain fixed-form comment exceeds 72 columns. A tab in the label field advances
@@ -291,7 +302,7 @@ fn has_long_lines(bytes: &[u8]) -> bool {
     let is_comment = |line: &[u8]| matches!(line.first(), Some(b'c' | b'C' | b'*' | b'!' | b'#'));
     // The code ends at a comment character outside character constants.
     let code = |line: &[u8]| match memchr::memchr3(b'!', b'\'', b'"', line) {
-        Some(at) if line[at] == b'!' => at,
+        Some(offset) if line[offset] == b'!' => offset,
         _ => line.len(),
     };
     let is_long =
@@ -310,8 +321,8 @@ fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLe
         layouts.push(wide);
     }
     if form == FormChoice::Auto && may_be_in_other_form(tree) {
-        let other = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
-        layouts.push(LineLayout { form: other, columns: Some(STANDARD_COLUMNS) });
+        let other_form = if is_fixed { FormChoice::Free } else { FormChoice::Fixed };
+        layouts.push(LineLayout { form: other_form, columns: Some(STANDARD_COLUMNS) });
     }
     layouts
 }
@@ -342,21 +353,21 @@ mod tests {
     fn the_exports_of_a_file_do_not_depend_on_its_executable_statements() {
         let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
         let options = SourceOptions::default();
-        let mut known = 0;
+        let mut summary_count = 0;
         for folder in ["corpus/examples", "tests/fixtures"] {
             let files = walkdir::WalkDir::new(root.join(folder)).into_iter().filter_map(Result::ok);
             for file in files.filter(|file| file.path().is_file()) {
                 let bytes = std::fs::read(file.path()).expect("a file of the repository can be read");
-                let of_declarations = summarise(&parse_declarations(file.path(), &bytes, &options));
+                let declaration_summaries = summarise(&parse_declarations(file.path(), &bytes, &options));
                 assert!(
-                    of_declarations == summarise(&parse(file.path(), &bytes, &options)),
+                    declaration_summaries == summarise(&parse(file.path(), &bytes, &options)),
                     "{}",
                     file.path().display()
                 );
-                known += of_declarations.len();
+                summary_count += declaration_summaries.len();
             }
         }
-        assert!(known > 30, "{known}");
+        assert!(summary_count > 30, "{summary_count}");
     }
 
     #[test]
@@ -376,8 +387,8 @@ mod tests {
         let comment = "      integer &\n     & x, &! here & there\n     & y\n      x = 1\n      end\n";
         assert_eq!(form("a.f90", comment), SourceForm::Free);
         // Nor if text after column 72 would become code.
-        let beyond = format!("      CALL S(X{:60})\n", "").repeat(3) + "      END\n";
-        assert_eq!(form("a.f", &beyond), SourceForm::Fixed);
+        let long_lines = format!("      CALL S(X{:60})\n", "").repeat(3) + "      END\n";
+        assert_eq!(form("a.f", &long_lines), SourceForm::Fixed);
     }
 
     #[test]
@@ -404,8 +415,9 @@ mod tests {
     fn executable_statements_are_left_out_of_declarations() {
         let text = b"module m\ncontains\nfunction f(x)\nreal x\nif (x > 0) then\nf = x\nend if\nblock\nreal y\ny = 1\nend block\nend\nend\n";
         let tree = parse_declarations(Path::new("m.f90"), text, &SourceOptions::default());
-        let left_out = tree.statements.iter().filter(|one| one.kind == StatementKind::Continue).count();
-        assert_eq!((tree.statements.len(), left_out, tree.units.len(), tree.constructs.len()), (13, 4, 2, 1));
+        let omitted_count =
+            tree.statements.iter().filter(|statement| statement.kind == StatementKind::Continue).count();
+        assert_eq!((tree.statements.len(), omitted_count, tree.units.len(), tree.constructs.len()), (13, 4, 2, 1));
         assert!(tree.unbalanced.is_empty());
     }
 }

@@ -53,10 +53,10 @@ impl Revision {
     }
 
     /// Returns the files that a run on the named paths would have found in the revision.
-    pub fn sources(&self, named: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-        let named: Vec<PathBuf> = named.iter().map(|path| paths::real(path)).collect();
+    pub fn sources(&self, named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+        let real_paths: Vec<PathBuf> = named_paths.iter().map(|path| paths::real(path)).collect();
         let is_wanted = |file: &&PathBuf| {
-            named.iter().any(|path| match file.strip_prefix(path) {
+            real_paths.iter().any(|path| match file.strip_prefix(path) {
                 Ok(below) if below.as_os_str().is_empty() => true,
                 Ok(below) => discovery::is_fortran(file) && !exclusions.skips(path, below),
                 Err(_) => false,
@@ -66,8 +66,8 @@ impl Revision {
     }
 
     /// Returns the files of [`Revision::sources`] that no longer exist in the work tree.
-    pub fn removed_sources(&self, named: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-        let mut sources = self.sources(named, exclusions);
+    pub fn removed_sources(&self, named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+        let mut sources = self.sources(named_paths, exclusions);
         sources.retain(|file| self.different.contains_key(file) && !file.exists());
         sources
     }
@@ -79,8 +79,9 @@ impl Revision {
         let roots = options.roots.clone();
         let read = move |path: &Path| {
             // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
-            let own = Some(paths::resolved(path)).filter(|own| different.get(own).is_some_and(Option::is_some));
-            let key = own.unwrap_or_else(|| paths::real(path));
+            let revision_path = Some(paths::resolved(path))
+                .filter(|resolved_path| different.get(resolved_path).is_some_and(Option::is_some));
+            let key = revision_path.unwrap_or_else(|| paths::real(path));
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
             }
@@ -121,18 +122,20 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let commit = commit(&repository, name)?;
     let incomplete = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
     let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete)?;
-    let all: HashSet<PathBuf> = tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
+    let revision_paths: HashSet<PathBuf> =
+        tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
     let tracked = repository.output(GitQuery::Index)?;
     let tracked: HashSet<PathBuf> = tracked.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
     // Files that were added later do not exist in the revision.
-    let mut different: DifferentFiles = tracked.difference(&all).map(|path| (root.join(path), None)).collect();
-    let of_sources = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete)?;
-    let of_others = inventory(&repository, &commit, MAX_INCLUDE).with_context(incomplete)?;
-    let (mut files, mut wanted, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let mut different: DifferentFiles =
+        tracked.difference(&revision_paths).map(|path| (root.join(path), None)).collect();
+    let source_inventory = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete)?;
+    let other_inventory = inventory(&repository, &commit, MAX_INCLUDE).with_context(incomplete)?;
+    let (mut files, mut wanted_blobs, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
     for (path, id) in tree.split(|&byte| byte == 0).filter_map(blob) {
         let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
-        match if is_source { &of_sources } else { &of_others }.get(id) {
-            Some(Availability::Present) => wanted.push((path, id)),
+        match if is_source { &source_inventory } else { &other_inventory }.get(id) {
+            Some(Availability::Present) => wanted_blobs.push((path, id)),
             // A sparse checkout omits this file from both versions.
             Some(Availability::Missing) if tracked.contains(&path) && !file.exists() => continue,
             Some(Availability::Missing) if is_source => return Err(not_in_clone(&path, name)),
@@ -145,7 +148,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         }
         files.push(file);
     }
-    different.extend(different_blobs(&repository, name, wanted)?);
+    different.extend(different_blobs(&repository, name, wanted_blobs)?);
     files.sort();
     Ok(Revision {
         name: name.to_owned(),
@@ -170,12 +173,13 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
     let mut revision = read(name, path)?;
     let work_tree = Revision::default();
     let is_removed =
-        |file: &&PathBuf| staged.map_or_else(|| !file.exists(), |it| it.files.binary_search(file).is_err());
-    let gone = revision.files.iter().filter(is_removed);
-    let mut old_texts = BTreeMap::from_iter(gone.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
+        |file: &&PathBuf| staged.map_or_else(|| !file.exists(), |index| index.files.binary_search(file).is_err());
+    let removed_files = revision.files.iter().filter(is_removed);
+    let mut old_texts =
+        BTreeMap::from_iter(removed_files.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
     let removed = Vec::from_iter(old_texts.iter().map(|(file, text)| (file, &text[..])));
     let added =
-        BTreeSet::from_iter(revision.different.keys().filter(|it| !removed.is_empty() && !revision.contains(it)));
+        BTreeSet::from_iter(revision.different.keys().filter(|file| !removed.is_empty() && !revision.contains(file)));
     let added = added.into_iter().filter_map(|file| Some((file.clone(), staged.unwrap_or(&work_tree).contents(file)?)));
     let renames = changes::renames(&removed, added);
     let different = Arc::make_mut(&mut revision.different);
@@ -201,8 +205,8 @@ pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
     let staged = index.split(|&byte| byte == 0).filter_map(blob);
     let mut files = Vec::from_iter(staged.clone().map(|(path, _)| root.join(path)));
     files.sort();
-    let wanted = staged.filter(|(path, _)| is_comparable(&root.join(path))).collect();
-    let different = Arc::new(different_blobs(&repository, "the index", wanted)?);
+    let wanted_blobs = staged.filter(|(path, _)| is_comparable(&root.join(path))).collect();
+    let different = Arc::new(different_blobs(&repository, "the index", wanted_blobs)?);
     Ok(Revision { root, files, different, ..Revision::default() })
 }
 
@@ -235,8 +239,8 @@ fn inventory(repository: &Repository, commit: &str, max_bytes: u64) -> anyhow::R
 
 /// Splits an entry of a tree or of the index into its path and the fields before it.
 fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
-    let at = entry.iter().position(|&byte| byte == b'\t')?;
-    Some((path_from_bytes(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
+    let tab_offset = entry.iter().position(|&byte| byte == b'\t')?;
+    Some((path_from_bytes(&entry[tab_offset + 1..]), std::str::from_utf8(&entry[..tab_offset]).ok()?))
 }
 
 /// Returns the path and id of the regular file in an [`entry`], or `None` for a link or submodule.
@@ -264,11 +268,7 @@ fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
 }
 
 /// Returns the contents of the blobs that differ from their files in the work tree.
-fn different_blobs(
-    repository: &Repository,
-    name: &str,
-    wanted: Vec<(PathBuf, &str)>,
-) -> anyhow::Result<DifferentFiles> {
+fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &str)>) -> anyhow::Result<DifferentFiles> {
     let mut different = DifferentFiles::new();
     let mut child = repository
         .command(GitQuery::Objects)
@@ -279,10 +279,10 @@ fn different_blobs(
         .context("cannot start git")?;
     let mut input = child.stdin.take().ok_or_else(|| anyhow!("cannot write to git"))?;
     let output = child.stdout.take().ok_or_else(|| anyhow!("cannot read the output of git"))?;
-    let request: String = wanted.iter().map(|(_, id)| format!("{id}\n")).collect();
+    let request: String = blobs.iter().map(|(_, id)| format!("{id}\n")).collect();
     let writer = std::thread::spawn(move || input.write_all(request.as_bytes()));
     let mut output = BufReader::new(output);
-    for (path, _) in wanted {
+    for (path, _) in blobs {
         let mut head = String::new();
         output.read_line(&mut head)?;
         let size = head.split_ascii_whitespace().nth(2).and_then(|size| size.parse::<usize>().ok());

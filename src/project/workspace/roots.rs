@@ -29,11 +29,11 @@ struct Directories {
 }
 
 impl SourceRoots {
-    /// Creates the roots of a run: the paths in `given`, the directories of the files in `given`, the projects that
-    /// contain either, and the directories in `named`. The caller must have checked the links in `given`.
-    pub fn new(given: &[PathBuf], named: impl Iterator<Item = PathBuf>) -> SourceRoots {
+    /// Creates the roots of a run: the paths in `given_paths`, the directories of the files in `given_paths`, the projects that
+    /// contain either, and the directories in `named_directories`. The caller must have checked the links in `given_paths`.
+    pub fn new(given_paths: &[PathBuf], named_directories: impl Iterator<Item = PathBuf>) -> SourceRoots {
         let (mut roots, mut projects): (Vec<PathBuf>, Vec<PathBuf>) = (Vec::new(), Vec::new());
-        for path in given {
+        for path in given_paths {
             let path = paths::resolved(path);
             if path.is_symlink() || path.file_name().is_some_and(paths::is_hidden) {
                 roots.push(real(&path));
@@ -53,10 +53,11 @@ impl SourceRoots {
             directories.dedup();
         }
         let is_inside = |directory: &PathBuf| roots.iter().any(|root| real(directory).starts_with(root));
-        let named = named.filter(|directory| refuse_escaping_links(directory).is_ok());
-        let (inside, outside): (Vec<PathBuf>, Vec<PathBuf>) = named.partition(is_inside);
-        roots.extend(inside.iter().map(|directory| real(directory)));
-        let trusted = outside.iter().map(|directory| paths::resolved(directory)).collect();
+        let named_directories = named_directories.filter(|directory| refuse_escaping_links(directory).is_ok());
+        let (inner_directories, outer_directories): (Vec<PathBuf>, Vec<PathBuf>) =
+            named_directories.partition(is_inside);
+        roots.extend(inner_directories.iter().map(|directory| real(directory)));
+        let trusted = outer_directories.iter().map(|directory| paths::resolved(directory)).collect();
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 

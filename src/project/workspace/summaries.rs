@@ -183,15 +183,15 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// Creates the lookup for a file under analysis.
     pub fn new(
         project: &'s Project,
-        known: &'s FileSummaries<S>,
+        cache: &'s FileSummaries<S>,
         summarise: &'s Summarise<'s, S>,
-        asks: Option<FileDependencies<'s>>,
+        dependencies_of: Option<FileDependencies<'s>>,
     ) -> Self {
         SummaryLookup {
             project,
-            known,
+            known: cache,
             summarise,
-            asks,
+            asks: dependencies_of,
             configuration: None,
             position: None,
             pass: Pass::Final,
@@ -225,45 +225,45 @@ impl<'s, S> SummaryLookup<'s, S> {
         if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
             return None;
         }
-        let Some(asks) = self.asks else { return self.limited(file) };
+        let Some(dependencies_of) = self.asks else { return self.limited(file) };
         let pass = match &self.position {
             None => {
-                self.explore(asks, file, None);
+                self.explore(dependencies_of, file, None);
                 Pass::Final
             }
-            Some(own) if self.known.order.position(file)?.cycle != own.cycle => Pass::Final,
-            Some(own) if own.earlier.iter().any(|earlier| earlier == file) => self.pass,
+            Some(own_position) if self.known.order.position(file)?.cycle != own_position.cycle => Pass::Final,
+            Some(own_position) if own_position.earlier.iter().any(|earlier| earlier == file) => self.pass,
             Some(_) if self.pass == Pass::Final => Pass::Draft,
             Some(_) => return None,
         };
-        self.ordered(file, pass, None).map(|(_, found)| found)
+        self.ordered(file, pass, None).map(|(_, summary)| summary)
     }
 
     /// Returns the summary of the file under analysis.
     pub fn of_view(&self, view: &FileView<'_>) -> Arc<S> {
         if !view.configuration().is_primary() {
             // No other file uses this summary, so it is not stored and cannot be part of a cycle.
-            let others = self.inner(None, Pass::Final).in_configuration(view.configuration());
-            return Arc::new((self.summarise)(view, &others));
+            let lookup = self.inner(None, Pass::Final).in_configuration(view.configuration());
+            return Arc::new((self.summarise)(view, &lookup));
         }
-        let own = view.text_digest();
-        if let Some(asks) = self.asks {
-            self.explore(asks, view.path(), Some(view));
-            if let Some((bytes, found)) = self.ordered(view.path(), Pass::Final, Some(view))
-                && bytes == own
+        let own_digest = view.text_digest();
+        if let Some(dependencies_of) = self.asks {
+            self.explore(dependencies_of, view.path(), Some(view));
+            if let Some((bytes, summary)) = self.ordered(view.path(), Pass::Final, Some(view))
+                && bytes == own_digest
             {
-                return found;
+                return summary;
             }
             // This text differs from the one that other files see.
-            asks(view).iter().for_each(|file| self.explore(asks, file, None));
+            dependencies_of(view).iter().for_each(|file| self.explore(dependencies_of, file, None));
         }
         Arc::new((self.summarise)(view, &self.inner(self.known.order.position(view.path()), Pass::Final)))
     }
 
     /// Finds the direct and indirect dependencies of a file. Summarises each visited file that is not in a dependency
     /// cycle.
-    fn explore(&self, asks: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
-        self.known.order.explore(self.project, asks, file, view, &|view| {
+    fn explore(&self, dependencies_of: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
+        self.known.order.explore(self.project, dependencies_of, file, view, &|view| {
             self.ordered(view.path(), Pass::Final, Some(view));
         });
     }
@@ -289,9 +289,9 @@ impl<'s, S> SummaryLookup<'s, S> {
             return None;
         };
         let key = (file.to_path_buf(), files);
-        let known = self.known.limited.get(&key).unwrap_or_else(|| self.find_out(file, files));
-        self.depth.fetch_max(known.depth.saturating_add(1), Ordering::Relaxed);
-        known.summary.get().clone()
+        let entry = self.known.limited.get(&key).unwrap_or_else(|| self.find_out(file, files));
+        self.depth.fetch_max(entry.depth.saturating_add(1), Ordering::Relaxed);
+        entry.summary.get().clone()
     }
 
     /// Computes the summary of a file with a remaining lookup depth of `files`.
@@ -299,10 +299,10 @@ impl<'s, S> SummaryLookup<'s, S> {
         let inner = SummaryLookup { files, ..self.inner(None, self.pass) };
         let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &inner))));
         let depth = inner.depth.into_inner();
-        let found = Arc::new(Limited { summary, depth });
+        let entry = Arc::new(Limited { summary, depth });
         // The result is the same for every limit that is at least the depth used.
-        let alike = if depth == LIMIT_REACHED { files..files + 1 } else { depth..MAX_SUMMARY_DEPTH };
-        self.known.limited.extend(alike.map(|files| ((file.to_path_buf(), files), found.clone())));
-        found
+        let equivalent_limits = if depth == LIMIT_REACHED { files..files + 1 } else { depth..MAX_SUMMARY_DEPTH };
+        self.known.limited.extend(equivalent_limits.map(|files| ((file.to_path_buf(), files), entry.clone())));
+        entry
     }
 }

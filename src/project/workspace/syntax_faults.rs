@@ -36,7 +36,7 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
     let unparsed = unparsed_statements(tree);
     let is_included = LazyCell::new(is_included);
     let is_foreign = unparsed.len() >= MANY_UNPARSED && 3 * unparsed.len() >= tree.statements.len();
-    let of_file = |span: Span| {
+    let file_reason = |span: Span| {
         let included = || (tree.source.texts.in_root(span) && *is_included).then_some(ReadingReason::Included);
         is_foreign.then_some(ReadingReason::NotFortran).or_else(included)
     };
@@ -46,20 +46,30 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
             && run.iter().any(|&(id, _)| stops_compiler(tree, tree.statements[id].span));
         for (index, &(id, reason)) in run.iter().enumerate() {
             let span = tree.statements[id].span;
-            let doubt = of_file(span)
+            let lowering_reason = file_reason(span)
                 .or(is_deliberate.then_some(ReadingReason::Deliberate))
                 .or_else(|| statement_doubt(tree, id))
                 .or((index > 0).then_some(ReadingReason::Consequence));
-            faults.push(SyntaxFault { rule: &rules::STATEMENT_NOT_UNDERSTOOD, span, message: reason.into(), doubt });
+            faults.push(SyntaxFault {
+                rule: &rules::STATEMENT_NOT_UNDERSTOOD,
+                span,
+                message: reason.into(),
+                doubt: lowering_reason,
+            });
         }
     }
     // After the first fault of a unit, its nesting is only a guess.
     let mut faulty_units: FxHashSet<Option<UnitId>> = unparsed.iter().map(|&(id, _)| tree.unit_of[id]).collect();
     for (span, message, id) in unbalanced_statements(tree) {
         let is_first = faulty_units.insert(tree.unit_of[id]);
-        let doubt =
-            of_file(span).or_else(|| nesting_doubt(tree, id)).or((!is_first).then_some(ReadingReason::Consequence));
-        faults.push(SyntaxFault { rule: &rules::UNBALANCED_CONSTRUCT, span, message: message.into(), doubt });
+        let lowering_reason =
+            file_reason(span).or_else(|| nesting_doubt(tree, id)).or((!is_first).then_some(ReadingReason::Consequence));
+        faults.push(SyntaxFault {
+            rule: &rules::UNBALANCED_CONSTRUCT,
+            span,
+            message: message.into(),
+            doubt: lowering_reason,
+        });
     }
     faults
 }
@@ -84,7 +94,8 @@ fn stops_compiler(tree: &Tree, span: Span) -> bool {
 
 fn is_sentence(text: &[u8]) -> bool {
     let mut phrases = text.split(|&byte| !is_name_byte(byte) && byte != b' ');
-    phrases.any(|it| it.split(|&byte| byte == b' ').filter(|word| !word.is_empty()).count() >= WORDS_OF_A_SENTENCE)
+    phrases
+        .any(|phrase| phrase.split(|&byte| byte == b' ').filter(|word| !word.is_empty()).count() >= WORDS_OF_A_SENTENCE)
 }
 
 /// Returns whether `text` ends inside a preprocessor conditional.
@@ -95,15 +106,15 @@ fn ends_in_branch(text: &[u8]) -> bool {
 }
 
 fn unparsed_statements(tree: &Tree) -> Vec<(StatementId, &str)> {
-    let mut found = Vec::new();
+    let mut statements = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         if let StatementKind::Unparsed(reason) = &statement.kind
             && !tree.hides(id)
         {
-            found.push((id, reason.as_str()));
+            statements.push((id, reason.as_str()));
         }
     }
-    found
+    statements
 }
 
 /// Returns each nesting error with the statement at which it is reported.

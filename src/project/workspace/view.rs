@@ -89,10 +89,12 @@ impl<'p> FileView<'p> {
     /// uses `!$` lines or `_OPENMP`.
     pub fn with_openmp(&self) -> Option<FileView<'p>> {
         let source = &self.tree().source;
-        let has_sentinel = || source.comments.iter().any(|one| is_conditional_line(source.texts.bytes(one.span)));
+        let has_sentinel =
+            || source.comments.iter().any(|comment| is_conditional_line(source.texts.bytes(comment.span)));
         let has_macro = |text: &SourceText| memchr::memmem::find(&text.bytes, b"_OPENMP").is_some();
-        let differs = !source.directives.is_empty() && (has_sentinel() || source.texts.all().iter().any(has_macro));
-        differs.then(|| self.in_openmp_build())
+        let is_different =
+            !source.directives.is_empty() && (has_sentinel() || source.texts.all().iter().any(has_macro));
+        is_different.then(|| self.in_openmp_build())
     }
 
     /// Returns a new view of the file as compiled with OpenMP, even if that makes no difference.
@@ -126,7 +128,7 @@ impl<'p> FileView<'p> {
     /// Returns this view, followed by a view for each non-primary preprocessor configuration of the file. Returns only
     /// this view if it is itself non-primary, or if only primary configurations are analysed.
     pub fn configurations(&self) -> Vec<FileView<'p>> {
-        let further = self.data.further.get_or_init(|| {
+        let further_data = self.data.further.get_or_init(|| {
             let limit = self.project.options().max_configurations;
             if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
                 return Vec::new();
@@ -134,7 +136,7 @@ impl<'p> FileView<'p> {
             let configurations = self.branch_model().further_configurations(BranchScope::Code, limit);
             configurations.into_iter().map(|configuration| self.in_configuration(configuration).data).collect()
         });
-        let views = [&self.data].into_iter().chain(further);
+        let views = [&self.data].into_iter().chain(further_data);
         views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
     }
 
@@ -147,7 +149,8 @@ impl<'p> FileView<'p> {
             return Vec::new();
         }
         let configurations = self.branch_model().further_configurations(BranchScope::Declarations, limit);
-        let mut views: Vec<_> = configurations.into_iter().map(|further| self.in_configuration(further)).collect();
+        let mut views: Vec<_> =
+            configurations.into_iter().map(|configuration| self.in_configuration(configuration)).collect();
         views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().of_path(&text.path).is_some()));
         views
     }
@@ -214,16 +217,24 @@ impl<'p> FileView<'p> {
     pub fn added_statements(&self) -> Option<Vec<StatementId>> {
         let primary = (!self.configuration().is_primary()).then(|| self.primary())?;
         let (old, new) = (&primary.tree().source, &self.tree().source);
-        let known: FxHashSet<_> = old.statements.iter().map(|it| (it.span, old.text(it))).collect();
+        let primary_statements: FxHashSet<_> =
+            old.statements.iter().map(|statement| (statement.span, old.text(statement))).collect();
         let translate = old.texts.translation(&new.texts);
         let statements = self.tree().statements.indices().zip(&new.statements);
-        Some(statements.filter(|(_, it)| !known.contains(&(translate(it.span), new.text(it)))).map(|it| it.0).collect())
+        Some(
+            statements
+                .filter(|(_, statement)| {
+                    !primary_statements.contains(&(translate(statement.span), new.text(statement)))
+                })
+                .map(|entry| entry.0)
+                .collect(),
+        )
     }
 
     /// Returns the view of the same text in the primary configuration.
     fn primary(&self) -> FileView<'p> {
-        let kept = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
-        kept.unwrap_or_else(|| self.in_configuration(Configuration::default()))
+        let existing_view = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
+        existing_view.unwrap_or_else(|| self.in_configuration(Configuration::default()))
     }
 
     /// Returns what a report needs to know about the file, without parsing the file if the cache knows it.

@@ -55,8 +55,9 @@ pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
     {
         return part.clone();
     }
-    let is_whole = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
-    if subscripts.iter().all(is_whole) {
+    let is_whole_dimension =
+        |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
+    if subscripts.iter().all(is_whole_dimension) {
         return array;
     }
     Formula::new(Kind::Element(array, subscripts))
@@ -77,7 +78,9 @@ pub fn negative(operand: Formula) -> Formula {
 /// Builds an arithmetic operation or a concatenation.
 pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
     let folded = match (left.kind(), right.kind()) {
-        (Kind::Integer(one), Kind::Integer(other)) => integers(operator, *one, *other).map(integer),
+        (Kind::Integer(left_value), Kind::Integer(right_value)) => {
+            integers(operator, *left_value, *right_value).map(integer)
+        }
         (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => reals(operator, &left, &right),
         (Kind::Text(_), Kind::Text(_)) => None,
         _ => neutral(operator, &left, &right),
@@ -86,16 +89,16 @@ pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> F
         return folded;
     }
     let is_integer = |operand: &Formula| matches!(operand.type_(), Type::Integer(_)) && operand.rank() == 0;
-    let made = Formula::new(Kind::Arithmetic(operator, left, right));
-    if let Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) = made.kind()
+    let formula = Formula::new(Kind::Arithmetic(operator, left, right));
+    if let Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) = formula.kind()
         && is_integer(left)
         && is_integer(right)
-        && let Some(sum) = Linear::new(&made)
-        && (sum.terms.len() < 2 || sum.terms.len() < count_terms(&made))
+        && let Some(sum) = Linear::new(&formula)
+        && (sum.terms.len() < 2 || sum.terms.len() < count_terms(&formula))
     {
         return sum.formula();
     }
-    made
+    formula
 }
 
 /// Counts the terms of a sum as it is written, including constants.
@@ -133,21 +136,21 @@ pub fn number(formula: &Formula) -> Option<f64> {
 
 fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let kind = match (left.type_(), right.type_()) {
-        (Type::Real(one), Type::Real(other)) => one.max(other),
+        (Type::Real(left_kind), Type::Real(right_kind)) => left_kind.max(right_kind),
         (Type::Real(kind), _) | (_, Type::Real(kind)) => kind,
         _ => return None,
     };
     if !matches!(kind, 4 | 8) {
         return None;
     }
-    let (one, other) = (number(left)?, number(right)?);
+    let (left_value, right_value) = (number(left)?, number(right)?);
     // Rounding a 64-bit result to 32 bits gives the correctly rounded result, except for powers (Figueroa 1995).
     let result = match operator {
-        FormulaOperator::Add => one + other,
-        FormulaOperator::Subtract => one - other,
-        FormulaOperator::Multiply => one * other,
-        FormulaOperator::Divide => one / other,
-        FormulaOperator::Power if right.as_integer() == Some(2) => one * one,
+        FormulaOperator::Add => left_value + right_value,
+        FormulaOperator::Subtract => left_value - right_value,
+        FormulaOperator::Multiply => left_value * right_value,
+        FormulaOperator::Divide => left_value / right_value,
+        FormulaOperator::Power if right.as_integer() == Some(2) => left_value * left_value,
         FormulaOperator::Power | FormulaOperator::Concatenate => return None,
     };
     result.is_finite().then(|| real(result, kind))
@@ -198,15 +201,15 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
     let common: Vec<Formula> = when_true.conjuncts().iter().filter(is_common).cloned().collect();
     if !common.is_empty() && !when_true.is_logical(true) {
         let rest = |parts: &[Formula]| all(parts.iter().filter(|part| !common.contains(part)).cloned());
-        let (one, other) = (rest(when_true.conjuncts()), rest(when_false.conjuncts()));
-        return all(common.iter().cloned().chain([choose(condition, &one, &other)]));
+        let (true_rest, false_rest) = (rest(when_true.conjuncts()), rest(when_false.conjuncts()));
+        return all(common.iter().cloned().chain([choose(condition, &true_rest, &false_rest)]));
     }
     let is_shared = |part: &&Formula| when_false.disjuncts().contains(part);
     let shared: Vec<Formula> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
     if !shared.is_empty() && !when_true.is_logical(false) {
         let rest = |parts: &[Formula]| any(parts.iter().filter(|part| !shared.contains(part)).cloned());
-        let (one, other) = (rest(when_true.disjuncts()), rest(when_false.disjuncts()));
-        return any(shared.iter().cloned().chain([choose(condition, &one, &other)]));
+        let (true_rest, false_rest) = (rest(when_true.disjuncts()), rest(when_false.disjuncts()));
+        return any(shared.iter().cloned().chain([choose(condition, &true_rest, &false_rest)]));
     }
     let negated = not(condition);
     // Each value is true only on its own side of the condition.
@@ -228,20 +231,22 @@ pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> F
 }
 
 /// Builds a comparison whose operator may be negated.
-pub fn comparison(of: SignedRelation, left: Formula, right: Formula) -> Formula {
+pub fn comparison(signed_relation: SignedRelation, left: Formula, right: Formula) -> Formula {
     if let Some(order) = order(&left, &right) {
-        return logical(of.holds(Some(order)));
+        return logical(signed_relation.holds(Some(order)));
     }
-    if let Some(lifted) = lift_choice(of, &left, &right) {
+    if let Some(lifted) = lift_choice(signed_relation, &left, &right) {
         return lifted;
     }
     match (left.type_(), right.type_()) {
         (Type::Integer(_), Type::Integer(_)) if left.rank() == 0 && right.rank() == 0 => {
-            compare_integers(of.without_nan(), left, right)
+            compare_integers(signed_relation.without_nan(), left, right)
         }
-        (Type::Integer(_) | Type::Real(_), Type::Integer(_) | Type::Real(_)) => compare_reals(of, left, right),
+        (Type::Integer(_) | Type::Real(_), Type::Integer(_) | Type::Real(_)) => {
+            compare_reals(signed_relation, left, right)
+        }
         _ => {
-            let relation = of.without_nan();
+            let relation = signed_relation.without_nan();
             if left == right {
                 return logical(relation.holds(Some(std::cmp::Ordering::Equal)));
             }
@@ -260,44 +265,56 @@ pub fn is_constant(formula: &Formula) -> bool {
 /// Returns the ordering of two formulas, if both are constants.
 pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
-        (Kind::Integer(one), Kind::Integer(other)) => Some(one.cmp(other)),
-        (Kind::Text(one), Kind::Text(other)) => Some(compare_strings(one.as_bytes(), other.as_bytes())),
-        // The integer is converted to the kind of the real (Fortran 2023, 10.1.5.5.1).
-        (Kind::Real(one), Kind::Integer(other)) => {
-            one.value().partial_cmp(&if one.kind == 4 { f64::from(*other as f32) } else { *other as f64 })
+        (Kind::Integer(left_value), Kind::Integer(right_value)) => Some(left_value.cmp(right_value)),
+        (Kind::Text(left_text), Kind::Text(right_text)) => {
+            Some(compare_strings(left_text.as_bytes(), right_text.as_bytes()))
         }
+        // The integer is converted to the kind of the real (Fortran 2023, 10.1.5.5.1).
+        (Kind::Real(left_value), Kind::Integer(right_value)) => left_value
+            .value()
+            .partial_cmp(&if left_value.kind == 4 { f64::from(*right_value as f32) } else { *right_value as f64 }),
         (Kind::Integer(_), Kind::Real(_)) => order(right, left).map(std::cmp::Ordering::reverse),
         _ => number(left)?.partial_cmp(&number(right)?),
     }
 }
 
 /// Moves a comparison inside a MERGE: `merge(a, b, mask) < c` becomes a choice between `a < c` and `b < c`.
-fn lift_choice(of: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
+fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
     let parts = |side: &Formula| match side.kind() {
         Kind::Call(name, arguments) if &**name == "merge" && side.rank() == 0 && side.size() < 40 => {
             <[Formula; 3]>::try_from(arguments.clone()).ok()
         }
         _ => None,
     };
-    if let Some([one, other, mask]) = parts(left) {
-        return Some(choose(&mask, &comparison(of, one, right.clone()), &comparison(of, other, right.clone())));
+    if let Some([when_true, when_false, mask]) = parts(left) {
+        return Some(choose(
+            &mask,
+            &comparison(relation, when_true, right.clone()),
+            &comparison(relation, when_false, right.clone()),
+        ));
     }
-    let [one, other, mask] = parts(right)?;
-    Some(choose(&mask, &comparison(of, left.clone(), one), &comparison(of, left.clone(), other)))
+    let [when_true, when_false, mask] = parts(right)?;
+    Some(choose(&mask, &comparison(relation, left.clone(), when_true), &comparison(relation, left.clone(), when_false)))
 }
 
 /// Builds a comparison of integers. If one variable remains after simplification, it is compared with a number.
 /// Otherwise both sides stay as written.
 fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
-    let plain = |left, right| Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right));
-    let Some(difference) = Linear::difference(&left, &right) else { return plain(left, right) };
+    let plain_comparison = |left, right| Formula::new(Kind::Compare(SignedRelation::plain(relation), left, right));
+    let Some(difference) = Linear::difference(&left, &right) else { return plain_comparison(left, right) };
     match difference.terms.as_slice() {
         [] => logical(relation.holds(Some(difference.constant.cmp(&0)))),
-        [(atom, factor)] => single(relation, atom, *factor, difference.constant).unwrap_or_else(|| plain(left, right)),
-        [(one, 1), (other, -1)] if difference.constant == 0 => plain(one.clone(), other.clone()),
-        [(one, -1), (other, 1)] if difference.constant == 0 => plain(other.clone(), one.clone()),
+        [(atom, factor)] => {
+            single(relation, atom, *factor, difference.constant).unwrap_or_else(|| plain_comparison(left, right))
+        }
+        [(minuend, 1), (subtrahend, -1)] if difference.constant == 0 => {
+            plain_comparison(minuend.clone(), subtrahend.clone())
+        }
+        [(subtrahend, -1), (minuend, 1)] if difference.constant == 0 => {
+            plain_comparison(minuend.clone(), subtrahend.clone())
+        }
         _ if is_constant(&left) => Formula::new(Kind::Compare(SignedRelation::plain(relation.reversed()), right, left)),
-        _ => plain(left, right),
+        _ => plain_comparison(left, right),
     }
 }
 
@@ -306,17 +323,19 @@ fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i
     let relation = if factor < 0 { relation.reversed() } else { relation };
     let bound = constant.checked_neg()?;
     let (bound, factor) = if factor < 0 { (bound.checked_neg()?, factor.checked_neg()?) } else { (bound, factor) };
-    let made = |relation: RelationalOperator, bound: i64| {
+    let compare_with = |relation: RelationalOperator, bound: i64| {
         within_kind(relation, atom, bound).unwrap_or_else(|| {
             Formula::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)))
         })
     };
-    let (floor, is_whole) = (bound.div_euclid(factor), bound % factor == 0);
+    let (floor, is_divisible) = (bound.div_euclid(factor), bound % factor == 0);
     Some(match relation {
-        RelationalOperator::Equal if !is_whole => logical(false),
-        RelationalOperator::NotEqual if !is_whole => logical(true),
-        RelationalOperator::Less | RelationalOperator::GreaterEqual if !is_whole => made(relation, floor + 1),
-        _ => made(relation, floor),
+        RelationalOperator::Equal if !is_divisible => logical(false),
+        RelationalOperator::NotEqual if !is_divisible => logical(true),
+        RelationalOperator::Less | RelationalOperator::GreaterEqual if !is_divisible => {
+            compare_with(relation, floor + 1)
+        }
+        _ => compare_with(relation, floor),
     })
 }
 
@@ -325,7 +344,7 @@ fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i
 fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
     let is_variable = matches!(atom.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Input(_));
     let is_extent = matches!(atom.kind(), Kind::Call(name, _) if matches!(&**name, "size" | "len" | "len_trim"));
-    let (least, most) = match atom.type_() {
+    let (minimum, maximum) = match atom.type_() {
         _ if is_extent => (0, i64::MAX),
         Type::Integer(1) if is_variable => (i64::from(i8::MIN), i64::from(i8::MAX)),
         Type::Integer(2) if is_variable => (i64::from(i16::MIN), i64::from(i16::MAX)),
@@ -334,10 +353,10 @@ fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Opti
     };
     let holds_for = |value: i64| relation.holds(Some(value.cmp(&bound)));
     match relation {
-        RelationalOperator::Equal if bound < least || bound > most => Some(logical(false)),
-        RelationalOperator::NotEqual if bound < least || bound > most => Some(logical(true)),
+        RelationalOperator::Equal if bound < minimum || bound > maximum => Some(logical(false)),
+        RelationalOperator::NotEqual if bound < minimum || bound > maximum => Some(logical(true)),
         RelationalOperator::Equal | RelationalOperator::NotEqual => None,
-        _ if holds_for(least) == holds_for(most) => Some(logical(holds_for(least))),
+        _ if holds_for(minimum) == holds_for(maximum) => Some(logical(holds_for(minimum))),
         _ => None,
     }
 }
@@ -345,28 +364,44 @@ fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Opti
 /// Builds a comparison of reals. A constant term moves to the other side only if that side is 0, as in `x - c > 0`.
 /// This is safe despite rounding, because a difference is 0 only for equal numbers. A unary minus also moves to the
 /// other side.
-fn compare_reals(of: SignedRelation, left: Formula, right: Formula) -> Formula {
-    let reversed = |of: SignedRelation| SignedRelation { relation: of.relation.reversed(), ..of };
+fn compare_reals(signed_relation: SignedRelation, left: Formula, right: Formula) -> Formula {
+    let reversed = |signed_relation: SignedRelation| SignedRelation {
+        relation: signed_relation.relation.reversed(),
+        ..signed_relation
+    };
     if is_constant(&left) && !is_constant(&right) {
-        return compare_reals(reversed(of), right, left);
+        return compare_reals(reversed(signed_relation), right, left);
     }
     if left == right && matches!(left.type_(), Type::Integer(_)) {
-        return logical(of.holds(Some(std::cmp::Ordering::Equal)));
+        return logical(signed_relation.holds(Some(std::cmp::Ordering::Equal)));
     }
     if let (Kind::Negative(operand), Some(_)) = (left.kind(), number(&right)) {
-        return compare_reals(reversed(of), operand.clone(), negative(right));
+        return compare_reals(reversed(signed_relation), operand.clone(), negative(right));
     }
     if number(&right) == Some(0.0)
-        && let Kind::Arithmetic(operator @ (FormulaOperator::Add | FormulaOperator::Subtract), one, other) = left.kind()
+        && let Kind::Arithmetic(operator @ (FormulaOperator::Add | FormulaOperator::Subtract), first, second) =
+            left.kind()
     {
-        match (operator, number(one), number(other)) {
-            (FormulaOperator::Add, _, Some(_)) => return compare_reals(of, one.clone(), negative(other.clone())),
-            (FormulaOperator::Add, Some(_), _) => return compare_reals(of, other.clone(), negative(one.clone())),
-            (FormulaOperator::Subtract, _, Some(_)) => return compare_reals(of, one.clone(), other.clone()),
-            (FormulaOperator::Subtract, Some(_), _) => return compare_reals(reversed(of), other.clone(), one.clone()),
+        match (operator, number(first), number(second)) {
+            (FormulaOperator::Add, _, Some(_)) => {
+                return compare_reals(signed_relation, first.clone(), negative(second.clone()));
+            }
+            (FormulaOperator::Add, Some(_), _) => {
+                return compare_reals(signed_relation, second.clone(), negative(first.clone()));
+            }
+            (FormulaOperator::Subtract, _, Some(_)) => {
+                return compare_reals(signed_relation, first.clone(), second.clone());
+            }
+            (FormulaOperator::Subtract, Some(_), _) => {
+                return compare_reals(reversed(signed_relation), second.clone(), first.clone());
+            }
             _ => {}
         }
     }
-    let of = if of.relation.is_order() { of } else { SignedRelation::plain(of.without_nan()) };
-    Formula::new(Kind::Compare(of, left, right))
+    let signed_relation = if signed_relation.relation.is_order() {
+        signed_relation
+    } else {
+        SignedRelation::plain(signed_relation.without_nan())
+    };
+    Formula::new(Kind::Compare(signed_relation, left, right))
 }

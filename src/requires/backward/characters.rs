@@ -42,13 +42,14 @@ fn only_character(condition: &Formula) -> Option<Formula> {
     let mut character: Option<Formula> = None;
     let mut is_only = true;
     condition.any_node(&mut |node| {
-        if let Some(of) = code_of(node) {
-            is_only &= character.as_ref().is_none_or(|known| known == of);
-            character = Some(of.clone());
+        if let Some(operand) = code_of(node) {
+            is_only &= character.as_ref().is_none_or(|previous_character| previous_character == operand);
+            character = Some(operand.clone());
         }
         false
     });
-    let is_variable = |of: &Formula| matches!(of.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..));
+    let is_variable =
+        |formula: &Formula| matches!(formula.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..));
     let character = character.filter(|character| is_variable(character) && is_only)?;
     let rest = substitute(condition, &mut |node| (*node == character).then(|| build::text("")));
     let has_others = rest.any_node(&mut |node| {
@@ -59,10 +60,10 @@ fn only_character(condition: &Formula) -> Option<Formula> {
 
 /// Rewrites a condition on one character as the list of characters for which it holds, or for which it fails.
 fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
-    let mut holding = Vec::new();
+    let mut satisfying_codes = Vec::new();
     let mut failing = Vec::new();
     for code in 0..=255_u8 {
-        if value(condition, character, code)? != 0 { holding.push(code) } else { failing.push(code) }
+        if value(condition, character, code)? != 0 { satisfying_codes.push(code) } else { failing.push(code) }
     }
     let list = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
         let is_written = |code: &u8| code.is_ascii_graphic() || *code == b' ';
@@ -72,40 +73,42 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
         let text = |code: &u8| build::text(&char::from(*code).to_string());
         Some(codes.iter().map(|code| build::compare(relation, character.clone(), text(code))).collect())
     };
-    list(&holding, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
+    list(&satisfying_codes, RelationalOperator::Equal)
+        .map(any)
+        .or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
 }
 
 /// Evaluates an integer or logical expression (1 for true) when `character` has the given code. It runs 256 times per
 /// condition, so it computes directly and builds no formulas.
 fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
-    let of = |part: &Formula| value(part, character, code);
+    let evaluate = |part: &Formula| value(part, character, code);
     let is_integer = |part: &Formula| matches!(part.type_(), Type::Integer(_));
     match formula.kind() {
         Kind::Integer(value) => Some(*value),
         Kind::Logical(value) => Some(i64::from(*value)),
-        Kind::All(parts) => parts.iter().map(of).find(|value| *value != Some(1)).unwrap_or(Some(1)),
-        Kind::Any(parts) => parts.iter().map(of).find(|value| *value != Some(0)).unwrap_or(Some(0)),
-        Kind::Arithmetic(FormulaOperator::Add, left, right) => of(left)?.checked_add(of(right)?),
-        Kind::Arithmetic(FormulaOperator::Subtract, left, right) => of(left)?.checked_sub(of(right)?),
+        Kind::All(parts) => parts.iter().map(evaluate).find(|value| *value != Some(1)).unwrap_or(Some(1)),
+        Kind::Any(parts) => parts.iter().map(evaluate).find(|value| *value != Some(0)).unwrap_or(Some(0)),
+        Kind::Arithmetic(FormulaOperator::Add, left, right) => evaluate(left)?.checked_add(evaluate(right)?),
+        Kind::Arithmetic(FormulaOperator::Subtract, left, right) => evaluate(left)?.checked_sub(evaluate(right)?),
         Kind::Compare(comparison, left, right) if is_integer(left) && is_integer(right) => {
-            Some(comparison.holds(Some(of(left)?.cmp(&of(right)?))).into())
+            Some(comparison.holds(Some(evaluate(left)?.cmp(&evaluate(right)?))).into())
         }
         Kind::Compare(comparison, left, right)
             if left == character
                 && let Kind::Text(text) = right.kind()
-                && let [other] = text.as_bytes() =>
+                && let [literal_code] = text.as_bytes() =>
         {
-            Some(comparison.holds(Some(code.cmp(other))).into())
+            Some(comparison.holds(Some(code.cmp(literal_code))).into())
         }
         _ if code_of(formula) == Some(character) => Some(code.into()),
         _ => {
-            let made = substitute(formula, &mut |node| {
+            let folded_formula = substitute(formula, &mut |node| {
                 if code_of(node) == Some(character) {
                     return Some(build::integer(code.into()));
                 }
                 (node == character).then(|| build::text(&char::from(code.min(0x80)).to_string()))
             });
-            matches!(made.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| of(&made))?
+            matches!(folded_formula.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| evaluate(&folded_formula))?
         }
     }
 }

@@ -18,8 +18,8 @@ const MAX_PAIR: u64 = 1_000;
 const MAX_COMPARED: usize = 40;
 
 /// Returns the negation of a condition.
-pub fn not(of: &Formula) -> Formula {
-    match of.kind() {
+pub fn not(condition: &Formula) -> Formula {
+    match condition.kind() {
         Kind::Logical(value) => logical(!value),
         Kind::Not(inner) => inner.clone(),
         // The conjunction is simplified, so the disjunction of its negations is too.
@@ -36,17 +36,17 @@ pub fn not(of: &Formula) -> Formula {
         Kind::Call(name, arguments) if arguments.len() == 1 && matches!(&**name, "all" | "any") => {
             call(if &**name == "all" { "any" } else { "all" }, vec![not(&arguments[0])])
         }
-        _ => Formula::new(Kind::Not(of.clone())),
+        _ => Formula::new(Kind::Not(condition.clone())),
     }
 }
 
 /// Returns the comparison that is true exactly when the given one is false.
-fn complement(of: SignedRelation, left: &Formula, right: &Formula) -> SignedRelation {
+fn complement(signed_relation: SignedRelation, left: &Formula, right: &Formula) -> SignedRelation {
     let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
-    if of.relation.is_order() && (is_real(left) || is_real(right)) {
-        SignedRelation { is_negated: !of.is_negated, ..of }
+    if signed_relation.relation.is_order() && (is_real(left) || is_real(right)) {
+        SignedRelation { is_negated: !signed_relation.is_negated, ..signed_relation }
     } else {
-        SignedRelation::plain(of.without_nan().complement())
+        SignedRelation::plain(signed_relation.without_nan().complement())
     }
 }
 
@@ -64,7 +64,7 @@ pub fn equivalent(left: &Formula, right: &Formula) -> Formula {
         (_, Kind::Logical(false)) => not(left),
         _ if left == right => logical(true),
         _ if not(left) == *right => logical(false),
-        (Kind::Not(one), Kind::Not(other)) => equivalent(one, other),
+        (Kind::Not(left_operand), Kind::Not(right_operand)) => equivalent(left_operand, right_operand),
         _ => Formula::new(Kind::Equivalent(left.clone(), right.clone())),
     }
 }
@@ -78,22 +78,25 @@ pub fn implies(left: &Formula, right: &Formula) -> bool {
 pub(super) type SignedCondition<'f> = (&'f Formula, bool);
 
 /// Returns whether the first signed condition syntactically implies the second.
-pub(super) fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should): SignedCondition<'_>) -> bool {
+pub(super) fn entails(
+    premise @ (left, premise_sign): SignedCondition<'_>,
+    conclusion @ (right, conclusion_sign): SignedCondition<'_>,
+) -> bool {
     if left == right {
-        return is == should;
+        return premise_sign == conclusion_sign;
     }
     if !left.may_concern(right) {
         return false;
     }
     if limits::exceeds!(u64::from(left.size()) * u64::from(right.size()), MAX_PAIR) {
-        return is != should && is_negation(left, right);
+        return premise_sign != conclusion_sign && is_negation(left, right);
     }
-    match (junction(known), junction(wanted)) {
-        (_, Some((true, parts))) => parts.iter().all(|part| entails(known, (part, should))),
-        (Some((false, parts)), _) => parts.iter().all(|part| entails((part, is), wanted)),
-        (Some((true, parts)), _) if parts.iter().any(|part| entails((part, is), wanted)) => true,
-        (_, Some((false, parts))) => parts.iter().any(|part| entails(known, (part, should))),
-        _ => is_narrower(known, wanted) || is != should && is_negation(left, right),
+    match (junction(premise), junction(conclusion)) {
+        (_, Some((true, parts))) => parts.iter().all(|part| entails(premise, (part, conclusion_sign))),
+        (Some((false, parts)), _) => parts.iter().all(|part| entails((part, premise_sign), conclusion)),
+        (Some((true, parts)), _) if parts.iter().any(|part| entails((part, premise_sign), conclusion)) => true,
+        (_, Some((false, parts))) => parts.iter().any(|part| entails(premise, (part, conclusion_sign))),
+        _ => is_narrower(premise, conclusion) || premise_sign != conclusion_sign && is_negation(left, right),
     }
 }
 
@@ -107,39 +110,51 @@ fn junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])>
 }
 
 /// Returns whether one condition is the result of applying [`not`] to the other.
-fn is_negation(one: &Formula, other: &Formula) -> bool {
-    match (one.kind(), other.kind()) {
-        (Kind::Not(inner), _) => inner == other,
-        (_, Kind::Not(inner)) => inner == one,
-        (Kind::All(parts), Kind::Any(others)) | (Kind::Any(parts), Kind::All(others)) => {
-            parts.len() == others.len() && parts.iter().zip(others).all(|(one, other)| is_negation(one, other))
+fn is_negation(condition: &Formula, candidate: &Formula) -> bool {
+    match (condition.kind(), candidate.kind()) {
+        (Kind::Not(inner), _) => inner == candidate,
+        (_, Kind::Not(inner)) => inner == condition,
+        (Kind::All(parts), Kind::Any(other_parts)) | (Kind::Any(parts), Kind::All(other_parts)) => {
+            parts.len() == other_parts.len()
+                && parts.iter().zip(other_parts).all(|(part, other_part)| is_negation(part, other_part))
         }
         (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) => {
             left == right && bound == limit && complement(*first, left, bound) == *second
         }
-        (Kind::Equivalent(..), Kind::Equivalent(..)) | (Kind::Call(..), Kind::Call(..)) => not(one) == *other,
+        (Kind::Equivalent(..), Kind::Equivalent(..)) | (Kind::Call(..), Kind::Call(..)) => not(condition) == *candidate,
         _ => false,
     }
 }
 
 /// Returns whether two conditions compare the same value with constants and the first implies the second, as `x > 5`
 /// implies `x > 3`.
-fn is_narrower((known, is): SignedCondition<'_>, (wanted, should): SignedCondition<'_>) -> bool {
-    let (Kind::Compare(one, left, bound), Kind::Compare(other, right, limit)) = (known.kind(), wanted.kind()) else {
+fn is_narrower(
+    (premise, premise_sign): SignedCondition<'_>,
+    (conclusion, conclusion_sign): SignedCondition<'_>,
+) -> bool {
+    let (Kind::Compare(premise_relation, left, bound), Kind::Compare(conclusion_relation, right, limit)) =
+        (premise.kind(), conclusion.kind())
+    else {
         return false;
     };
     if left != right {
         return false;
     }
-    let one = if is { *one } else { complement(*one, left, bound) };
-    let other = if should { *other } else { complement(*other, right, limit) };
+    let premise_relation = if premise_sign { *premise_relation } else { complement(*premise_relation, left, bound) };
+    let conclusion_relation =
+        if conclusion_sign { *conclusion_relation } else { complement(*conclusion_relation, right, limit) };
     if let (Some(bound), Some(limit), Type::Integer(_)) = (bound.as_integer(), limit.as_integer(), left.type_()) {
-        let (one, bound) = closed(one.without_nan(), bound);
-        let (other, limit) = closed(other.without_nan(), limit);
-        return narrows(SignedRelation::plain(one), SignedRelation::plain(other), bound.cmp(&limit), true);
+        let (premise_operator, bound) = closed(premise_relation.without_nan(), bound);
+        let (conclusion_operator, limit) = closed(conclusion_relation.without_nan(), limit);
+        return narrows(
+            SignedRelation::plain(premise_operator),
+            SignedRelation::plain(conclusion_operator),
+            bound.cmp(&limit),
+            true,
+        );
     }
     let is_total = matches!(left.type_(), Type::Integer(_) | Type::Character(_));
-    order(bound, limit).is_some_and(|order| narrows(one, other, order, is_total))
+    order(bound, limit).is_some_and(|order| narrows(premise_relation, conclusion_relation, order, is_total))
 }
 
 /// Makes the bound of an integer comparison inclusive: `i < 5` becomes `i <= 4`.
@@ -156,14 +171,16 @@ fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64)
 
 /// Merges two comparisons of the same value with the same number: `x >= c` and `x /= c` gives `x > c`, and `x < c` or
 /// `x == c` gives `x <= c`.
-fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
-    let (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) = (one.kind(), other.kind()) else {
+fn fused(is_conjunction: bool, first_comparison: &Formula, second_comparison: &Formula) -> Option<Formula> {
+    let (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) =
+        (first_comparison.kind(), second_comparison.kind())
+    else {
         return None;
     };
     if left != right || bound != limit || first.is_negated || second.is_negated {
         return None;
     }
-    let relation = match (is_all, first.relation, second.relation) {
+    let relation = match (is_conjunction, first.relation, second.relation) {
         (true, RelationalOperator::GreaterEqual, RelationalOperator::NotEqual)
         | (true, RelationalOperator::NotEqual, RelationalOperator::GreaterEqual) => RelationalOperator::Greater,
         (true, RelationalOperator::LessEqual, RelationalOperator::NotEqual)
@@ -178,18 +195,20 @@ fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
 }
 
 /// Returns whether a comparison of some value `x` with a constant `a` implies a comparison of `x` with a constant `b`.
-/// `one` and `other` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that NaN
+/// `premise` and `conclusion` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that NaN
 /// cannot occur.
-fn narrows(one: SignedRelation, other: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
+fn narrows(premise: SignedRelation, conclusion: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
     use std::cmp::Ordering::{Equal, Greater, Less};
     // For NaN, the first comparison must not hold unless the second does.
-    let of_nan = |of: SignedRelation| of.holds(None);
-    if !is_total && of_nan(one) && !of_nan(other) {
+    let holds_for_nan = |relation: SignedRelation| relation.holds(None);
+    if !is_total && holds_for_nan(premise) && !holds_for_nan(conclusion) {
         return false;
     }
-    match (one.without_nan(), other.without_nan()) {
-        (RelationalOperator::Equal, other) => other.holds(Some(order)),
-        (one, RelationalOperator::Equal) => one == RelationalOperator::Equal && order == Equal,
+    match (premise.without_nan(), conclusion.without_nan()) {
+        (RelationalOperator::Equal, conclusion_operator) => conclusion_operator.holds(Some(order)),
+        (premise_operator, RelationalOperator::Equal) => {
+            premise_operator == RelationalOperator::Equal && order == Equal
+        }
         (RelationalOperator::NotEqual, RelationalOperator::NotEqual) => order == Equal,
         (RelationalOperator::NotEqual, _) => false,
         (RelationalOperator::Less, RelationalOperator::NotEqual) => order != Greater,
@@ -223,95 +242,105 @@ pub fn any(parts: impl IntoIterator<Item = Formula>) -> Formula {
     connect(false, parts)
 }
 
-fn connect(is_all: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
+fn connect(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
     let mut flat: Vec<Formula> = Vec::new();
     for part in parts {
         match part.kind() {
-            Kind::Logical(value) if *value == is_all => {}
-            Kind::Logical(_) => return logical(!is_all),
-            Kind::All(inner) if is_all => flat.extend(inner.iter().cloned()),
-            Kind::Any(inner) if !is_all => flat.extend(inner.iter().cloned()),
+            Kind::Logical(value) if *value == is_conjunction => {}
+            Kind::Logical(_) => return logical(!is_conjunction),
+            Kind::All(inner) if is_conjunction => flat.extend(inner.iter().cloned()),
+            Kind::Any(inner) if !is_conjunction => flat.extend(inner.iter().cloned()),
             _ => flat.push(part),
         }
     }
     if flat.len() > 1 && !limits::exceeds!(flat.len(), MAX_COMPARED) {
-        flat = match reduced(is_all, flat) {
+        flat = match reduced(is_conjunction, flat) {
             Some(flat) => flat,
-            None => return logical(!is_all),
+            None => return logical(!is_conjunction),
         };
     } else if flat.len() > 1 {
-        let mut met = rustc_hash::FxHashSet::default();
-        flat.retain(|part| met.insert(part.clone()));
+        let mut seen_parts = rustc_hash::FxHashSet::default();
+        flat.retain(|part| seen_parts.insert(part.clone()));
     }
     match flat.len() {
-        0 => logical(is_all),
+        0 => logical(is_conjunction),
         1 => flat.remove(0),
-        _ => Formula::new(if is_all { Kind::All(flat) } else { Kind::Any(flat) }),
+        _ => Formula::new(if is_conjunction { Kind::All(flat) } else { Kind::Any(flat) }),
     }
 }
 
-/// Drops the redundant operands of a conjunction (`is_all`) or disjunction. Returns `None` if two operands determine
+/// Drops the redundant operands of a conjunction (`is_conjunction`) or disjunction. Returns `None` if two operands determine
 /// the result, as in `a and not a`.
-fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
+fn reduced(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     if Formula::are_unrelated(&parts) {
         return Some(parts);
     }
-    let decide = |one: &Formula, other: &Formula| {
-        one.may_concern(other)
-            && if is_all { entails((one, true), (other, false)) } else { entails((other, false), (one, true)) }
+    let decide = |first: &Formula, second: &Formula| {
+        first.may_concern(second)
+            && if is_conjunction {
+                entails((first, true), (second, false))
+            } else {
+                entails((second, false), (first, true))
+            }
     };
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
     let mut shortened: Option<Vec<Formula>> = None;
-    for (at, part) in parts.iter().enumerate() {
-        let Some((false, inner)) = junction((part, is_all)) else { continue };
-        let is_decided = |one: &Formula| parts[..at].iter().chain(&parts[at + 1..]).any(|other| decide(one, other));
+    for (position, part) in parts.iter().enumerate() {
+        let Some((false, inner)) = junction((part, is_conjunction)) else { continue };
+        let is_decided = |operand: &Formula| {
+            parts[..position].iter().chain(&parts[position + 1..]).any(|sibling| decide(operand, sibling))
+        };
         if inner.iter().any(is_decided) {
-            let kept: Vec<Formula> = inner.iter().filter(|one| !is_decided(one)).cloned().collect();
-            shortened.get_or_insert_with(|| parts.clone())[at] = connect(!is_all, kept);
+            let remaining_operands: Vec<Formula> =
+                inner.iter().filter(|operand| !is_decided(operand)).cloned().collect();
+            shortened.get_or_insert_with(|| parts.clone())[position] = connect(!is_conjunction, remaining_operands);
         }
     }
     if let Some(shortened) = shortened {
-        let again = connect(is_all, shortened);
-        return match again.kind() {
-            Kind::Logical(value) if *value != is_all => None,
+        let simplified_formula = connect(is_conjunction, shortened);
+        return match simplified_formula.kind() {
+            Kind::Logical(value) if *value != is_conjunction => None,
             Kind::Logical(_) => Some(Vec::new()),
-            Kind::All(parts) if is_all => Some(parts.clone()),
-            Kind::Any(parts) if !is_all => Some(parts.clone()),
-            _ => Some(vec![again]),
+            Kind::All(parts) if is_conjunction => Some(parts.clone()),
+            Kind::Any(parts) if !is_conjunction => Some(parts.clone()),
+            _ => Some(vec![simplified_formula]),
         };
     }
-    for (at, part) in parts.iter().enumerate() {
-        let pair = parts[..at].iter().enumerate().find_map(|(other, one)| Some((other, fused(is_all, one, part)?)));
-        if let Some((other, made)) = pair {
+    for (position, part) in parts.iter().enumerate() {
+        let pair = parts[..position].iter().enumerate().find_map(|(earlier_position, earlier_part)| {
+            Some((earlier_position, fused(is_conjunction, earlier_part, part)?))
+        });
+        if let Some((earlier_position, fused_comparison)) = pair {
             let mut left = parts.clone();
-            left.remove(at);
-            left[other] = made;
-            return reduced(is_all, left);
+            left.remove(position);
+            left[earlier_position] = fused_comparison;
+            return reduced(is_conjunction, left);
         }
     }
-    let mut kept: Vec<Formula> = Vec::with_capacity(parts.len());
-    for (at, part) in parts.iter().enumerate() {
-        if parts[..at].iter().any(|other| decide(other, part)) {
+    let mut essential_parts: Vec<Formula> = Vec::with_capacity(parts.len());
+    for (position, part) in parts.iter().enumerate() {
+        if parts[..position].iter().any(|earlier_part| decide(earlier_part, part)) {
             return None;
         }
-        let covers = |other: &Formula| if is_all { implies(other, part) } else { implies(part, other) };
-        let is_covered = parts.iter().enumerate().any(|(other, formula)| {
+        let subsumes =
+            |candidate: &Formula| if is_conjunction { implies(candidate, part) } else { implies(part, candidate) };
+        let is_covered = parts.iter().enumerate().any(|(candidate_position, formula)| {
             // If two parts imply each other, the first one stays.
-            other != at
+            candidate_position != position
                 && formula.may_concern(part)
-                && covers(formula)
-                && (other < at || formula != part && !mutual(is_all, formula, part))
+                && subsumes(formula)
+                && (candidate_position < position || formula != part && !mutual(is_conjunction, formula, part))
         });
         if !is_covered {
-            kept.push(part.clone());
+            essential_parts.push(part.clone());
         }
     }
-    Some(kept)
+    Some(essential_parts)
 }
 
 /// Returns whether two conditions subsume each other, given that the first subsumes the second.
-fn mutual(is_all: bool, formula: &Formula, part: &Formula) -> bool {
-    if is_all { implies(part, formula) } else { implies(formula, part) }
+fn mutual(is_conjunction: bool, formula: &Formula, part: &Formula) -> bool {
+    if is_conjunction { implies(part, formula) } else { implies(formula, part) }
 }
 
 /// Builds the condition that `body` holds for every value of the loop counter `variable`. `range` holds the counter's
@@ -319,21 +348,22 @@ fn mutual(is_all: bool, formula: &Formula, part: &Formula) -> bool {
 pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formula) -> Formula {
     let [first, last, step] = &range;
     let is_empty = || not(&runs(first, last, step));
-    let depends = |part: &Formula| part.contains(variable);
-    if !depends(body) {
+    let uses_counter = |part: &Formula| part.contains(variable);
+    if !uses_counter(body) {
         return any([is_empty(), body.clone()]);
     }
     match body.kind() {
         Kind::All(parts) => {
             return all(parts.iter().map(|part| for_all(variable, name, range.clone(), part)));
         }
-        Kind::Any(parts) if parts.iter().any(|part| !depends(part)) => {
-            let (inner, outer): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(|part| depends(part));
+        Kind::Any(parts) if parts.iter().any(|part| !uses_counter(part)) => {
+            let (inner, outer): (Vec<Formula>, Vec<Formula>) =
+                parts.iter().cloned().partition(|part| uses_counter(part));
             return any(outer.into_iter().chain([for_all(variable, name, range.clone(), &any(inner))]));
         }
         Kind::Compare(relation, left, right) => {
-            if let Some(at) = worst(variable, relation.without_nan(), left, right, &range) {
-                return any([is_empty(), replace(body, variable, &at)]);
+            if let Some(worst_value) = worst(variable, relation.without_nan(), left, right, &range) {
+                return any([is_empty(), replace(body, variable, &worst_value)]);
             }
         }
         _ => {}
@@ -378,8 +408,12 @@ pub(super) fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Opt
     let distance = if step > 0 { (last, first) } else { (first, last) };
     let distance = arithmetic(FormulaOperator::Subtract, distance.0.clone(), distance.1.clone());
     let steps = arithmetic(FormulaOperator::Divide, distance, size.clone());
-    let way = arithmetic(FormulaOperator::Multiply, size, steps);
-    Some(arithmetic(if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract }, first.clone(), way))
+    let displacement = arithmetic(FormulaOperator::Multiply, size, steps);
+    Some(arithmetic(
+        if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract },
+        first.clone(),
+        displacement,
+    ))
 }
 
 /// Returns the value of a loop counter at which an integer inequality is hardest to satisfy. The inequality must be

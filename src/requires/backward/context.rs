@@ -26,28 +26,30 @@ struct Hypotheses(Vec<Formula>);
 impl Hypotheses {
     /// Returns a copy of these facts with `fact` added.
     fn and(&self, fact: &Formula) -> Hypotheses {
-        let mut made = self.clone();
-        for one in fact.conjuncts() {
+        let mut hypotheses = self.clone();
+        for conjunct in fact.conjuncts() {
             // Each occurrence of an unknown is the same value, but it decides nothing about known values.
-            if !one.has_unknown() {
-                made.0.push(one.clone());
+            if !conjunct.has_unknown() {
+                hypotheses.0.push(conjunct.clone());
             }
         }
-        made.reduce();
-        made
+        hypotheses.reduce();
+        hypotheses
     }
 
     /// Removes from each disjunctive fact the alternatives that the other facts rule out.
     fn reduce(&mut self) {
-        for at in 0..self.0.len() {
-            let Kind::Any(alternatives) = self.0[at].kind() else { continue };
-            let is_ruled_out = |one: &&Formula| {
-                self.0.iter().enumerate().any(|(other, fact)| other != at && entails((fact, true), (one, false)))
+        for position in 0..self.0.len() {
+            let Kind::Any(alternatives) = self.0[position].kind() else { continue };
+            let is_ruled_out = |alternative: &&Formula| {
+                self.0.iter().enumerate().any(|(fact_position, fact)| {
+                    fact_position != position && entails((fact, true), (alternative, false))
+                })
             };
             let (ruled_out, left): (Vec<&Formula>, Vec<&Formula>) = alternatives.iter().partition(is_ruled_out);
             if !ruled_out.is_empty() && !left.is_empty() {
                 let left: Vec<Formula> = left.into_iter().cloned().collect();
-                self.0[at] = any(left);
+                self.0[position] = any(left);
             }
         }
     }
@@ -72,21 +74,22 @@ fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
         return condition.clone();
     }
     match condition.kind() {
-        Kind::All(parts) => all(each(parts, facts, |other| other.clone())),
+        Kind::All(parts) => all(each(parts, facts, |part| part.clone())),
         Kind::Any(parts) => any(each(parts, facts, not)),
         _ => condition.clone(),
     }
 }
 
 /// Simplifies each part, assuming that `holds(other)` is true for every other part.
-fn each(parts: &[Formula], facts: &Hypotheses, holds: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
-    let mut made = parts.to_vec();
-    for at in 0..made.len() {
-        if made[at].has_unknown() {
-            let others = made.iter().enumerate().filter(|(other, _)| *other != at);
-            let known = others.fold(facts.clone(), |known, (_, other)| known.and(&holds(other)));
-            made[at] = within(&made[at], &known);
+fn each(parts: &[Formula], facts: &Hypotheses, assumption_from: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
+    let mut new_parts = parts.to_vec();
+    for position in 0..new_parts.len() {
+        if new_parts[position].has_unknown() {
+            let siblings = new_parts.iter().enumerate().filter(|(index, _)| *index != position);
+            let hypotheses =
+                siblings.fold(facts.clone(), |hypotheses, (_, sibling)| hypotheses.and(&assumption_from(sibling)));
+            new_parts[position] = within(&new_parts[position], &hypotheses);
         }
     }
-    made
+    new_parts
 }

@@ -53,8 +53,8 @@ impl Decider {
         if limits::exceeds!(formula.size(), MAX_SIZE) {
             return None;
         }
-        if let Some(known) = self.known.borrow().get(formula) {
-            return *known;
+        if let Some(cached_answer) = self.known.borrow().get(formula) {
+            return *cached_answer;
         }
         let mut encoding = Encoding::new(formula);
         let condition = encoding.condition(formula, true);
@@ -76,54 +76,54 @@ struct Encoding {
 
 impl Encoding {
     fn new(formula: &Formula) -> Self {
-        let mut made = Encoding::default();
+        let mut encoding = Encoding::default();
         formula.any_node(&mut |node| {
             if let Kind::Compare(_, left, right) = node.kind()
                 && !is_integer(left, right)
                 && let Some(value) = number(right)
             {
-                let known = made.numbers.entry(left.clone()).or_default();
-                if !known.contains(&value) {
-                    known.push(value);
+                let constants = encoding.numbers.entry(left.clone()).or_default();
+                if !constants.contains(&value) {
+                    constants.push(value);
                 }
             }
             false
         });
-        for numbers in made.numbers.values_mut() {
+        for numbers in encoding.numbers.values_mut() {
             numbers.sort_by(f64::total_cmp);
         }
-        made
+        encoding
     }
 
-    fn place(&mut self, of: &Formula) -> SymbolicVariable {
+    fn place(&mut self, formula: &Formula) -> SymbolicVariable {
         let next = SymbolicVariable(u32::try_from(self.places.len()).unwrap_or(u32::MAX));
-        *self.places.entry(of.clone()).or_insert(next)
+        *self.places.entry(formula.clone()).or_insert(next)
     }
 
     /// Encodes a formula, or its negation, as a condition for the solver.
-    fn condition(&mut self, formula: &Formula, holds: bool) -> Condition {
+    fn condition(&mut self, formula: &Formula, polarity: bool) -> Condition {
         match formula.kind() {
-            Kind::Logical(value) if *value == holds => Condition::True,
+            Kind::Logical(value) if *value == polarity => Condition::True,
             Kind::Logical(_) => Condition::False,
             Kind::All(parts) | Kind::Any(parts) => {
-                let is_all = matches!(formula.kind(), Kind::All(_)) == holds;
-                let parts: Vec<Condition> = parts.iter().map(|part| self.condition(part, holds)).collect();
-                if is_all { Condition::all(parts) } else { Condition::any(parts) }
+                let is_conjunction = matches!(formula.kind(), Kind::All(_)) == polarity;
+                let parts: Vec<Condition> = parts.iter().map(|part| self.condition(part, polarity)).collect();
+                if is_conjunction { Condition::all(parts) } else { Condition::any(parts) }
             }
-            Kind::Not(inner) => self.condition(inner, !holds),
+            Kind::Not(inner) => self.condition(inner, !polarity),
             Kind::Equivalent(left, right) => {
-                let both = [self.condition(left, true), self.condition(right, holds)];
-                let neither = [self.condition(left, false), self.condition(right, !holds)];
-                Condition::any([Condition::all(both), Condition::all(neither)])
+                let true_case = [self.condition(left, true), self.condition(right, polarity)];
+                let false_case = [self.condition(left, false), self.condition(right, !polarity)];
+                Condition::any([Condition::all(true_case), Condition::all(false_case)])
             }
-            Kind::Compare(of, left, right) if left.rank() == 0 && right.rank() == 0 => {
-                let made = self.compare(*of, left, right);
-                let made = made.unwrap_or_else(|| self.truth(formula));
-                if holds { made } else { made.not() }
+            Kind::Compare(relation, left, right) if left.rank() == 0 && right.rank() == 0 => {
+                let comparison = self.compare(*relation, left, right);
+                let condition = comparison.unwrap_or_else(|| self.truth(formula));
+                if polarity { condition } else { condition.not() }
             }
             _ => {
-                let made = self.truth(formula);
-                if holds { made } else { made.not() }
+                let condition = self.truth(formula);
+                if polarity { condition } else { condition.not() }
             }
         }
     }
@@ -132,52 +132,52 @@ impl Encoding {
         Condition::Logical(self.place(formula), true)
     }
 
-    fn compare(&mut self, of: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
+    fn compare(&mut self, signed_relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
         if is_integer(left, right) {
             let (left, right) = (self.term(left)?, self.term(right)?);
-            return relation(of.without_nan(), &left, &right);
+            return relation(signed_relation.without_nan(), &left, &right);
         }
         if let (Kind::Text(_), relation @ (RelationalOperator::Equal | RelationalOperator::NotEqual)) =
-            (right.kind(), of.without_nan())
+            (right.kind(), signed_relation.without_nan())
         {
             let next = i64::try_from(self.texts.len()).ok()?;
             let code = *self.texts.entry(right.clone()).or_insert(next);
             return self::relation(relation, &place_term(self.place(left)), &constant(code));
         }
         if let Some(value) = number(right) {
-            let at = self.numbers.get(left)?.iter().position(|known| *known == value)?;
-            let point = i64::try_from(2 * at + 1).ok()?;
-            let place = place_term(self.place(left));
-            let is_number = Condition::at_most(&constant(0), &place)?;
-            let made = relation(of.relation, &place, &constant(point))?;
-            let made = match of.relation {
-                RelationalOperator::NotEqual => made,
-                _ => Condition::all([is_number, made]),
+            let position = self.numbers.get(left)?.iter().position(|candidate| *candidate == value)?;
+            let point = i64::try_from(2 * position + 1).ok()?;
+            let variable = place_term(self.place(left));
+            let is_number = Condition::at_most(&constant(0), &variable)?;
+            let comparison = relation(signed_relation.relation, &variable, &constant(point))?;
+            let condition = match signed_relation.relation {
+                RelationalOperator::NotEqual => comparison,
+                _ => Condition::all([is_number, comparison]),
             };
-            return Some(if of.is_negated { made.not() } else { made });
+            return Some(if signed_relation.is_negated { condition.not() } else { condition });
         }
         let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_) | Type::Integer(_));
         if !is_real(left) || !is_real(right) {
             return None;
         }
         // -1, 0 and 1 mean less, equal and greater. Any other value means unordered.
-        let (of, left, right) = if left > right {
-            (SignedRelation { relation: of.relation.reversed(), ..of }, right, left)
+        let (signed_relation, left, right) = if left > right {
+            (SignedRelation { relation: signed_relation.relation.reversed(), ..signed_relation }, right, left)
         } else {
-            (of, left, right)
+            (signed_relation, left, right)
         };
         let pair = Formula::new(Kind::Array(vec![left.clone(), right.clone()]));
-        let place = place_term(self.place(&pair));
-        let is = |value: i64| Condition::equal(&place, &constant(value));
-        let made = match of.relation {
-            RelationalOperator::Equal => is(0)?,
-            RelationalOperator::NotEqual => is(0)?.not(),
-            RelationalOperator::Less => is(-1)?,
-            RelationalOperator::Greater => is(1)?,
-            RelationalOperator::LessEqual => Condition::any([is(-1)?, is(0)?]),
-            RelationalOperator::GreaterEqual => Condition::any([is(0)?, is(1)?]),
+        let ordering = place_term(self.place(&pair));
+        let has_ordering = |value: i64| Condition::equal(&ordering, &constant(value));
+        let condition = match signed_relation.relation {
+            RelationalOperator::Equal => has_ordering(0)?,
+            RelationalOperator::NotEqual => has_ordering(0)?.not(),
+            RelationalOperator::Less => has_ordering(-1)?,
+            RelationalOperator::Greater => has_ordering(1)?,
+            RelationalOperator::LessEqual => Condition::any([has_ordering(-1)?, has_ordering(0)?]),
+            RelationalOperator::GreaterEqual => Condition::any([has_ordering(0)?, has_ordering(1)?]),
         };
-        Some(if of.is_negated { made.not() } else { made })
+        Some(if signed_relation.is_negated { condition.not() } else { condition })
     }
 
     /// Encodes an integer expression as a term for the solver.
@@ -185,26 +185,30 @@ impl Encoding {
         match formula.kind() {
             Kind::Integer(value) => Some(constant(*value)),
             Kind::Arithmetic(operator, left, right) => {
-                let (one, other) = (self.term(left)?, self.term(right)?);
+                let (left_term, right_term) = (self.term(left)?, self.term(right)?);
                 match operator {
-                    FormulaOperator::Add => symbolic::sum(&one, &other),
-                    FormulaOperator::Subtract => symbolic::difference(&one, &other),
-                    FormulaOperator::Multiply => symbolic::product(&one, &other),
-                    FormulaOperator::Divide => symbolic::quotient(&one, &other),
+                    FormulaOperator::Add => symbolic::sum(&left_term, &right_term),
+                    FormulaOperator::Subtract => symbolic::difference(&left_term, &right_term),
+                    FormulaOperator::Multiply => symbolic::product(&left_term, &right_term),
+                    FormulaOperator::Divide => symbolic::quotient(&left_term, &right_term),
                     FormulaOperator::Power | FormulaOperator::Concatenate => Some(place_term(self.place(formula))),
                 }
             }
             Kind::Negative(operand) => self.term(operand)?.checked_mul(-1),
             Kind::Call(name, arguments) => {
-                let known = matches!(&**name, "mod" | "modulo" | "min" | "max" | "abs");
-                if !known || arguments.iter().any(|one| !matches!(one.type_(), Type::Integer(_)) || one.rank() != 0) {
+                let is_supported = matches!(&**name, "mod" | "modulo" | "min" | "max" | "abs");
+                if !is_supported
+                    || arguments
+                        .iter()
+                        .any(|argument| !matches!(argument.type_(), Type::Integer(_)) || argument.rank() != 0)
+                {
                     return Some(place_term(self.place(formula)));
                 }
-                let terms: Vec<Term> = arguments.iter().map(|one| self.term(one)).collect::<Option<_>>()?;
+                let terms: Vec<Term> = arguments.iter().map(|argument| self.term(argument)).collect::<Option<_>>()?;
                 match (&**name, terms.as_slice()) {
-                    ("mod", [one, other]) => symbolic::remainder(one, other),
-                    ("modulo", [one, other]) => symbolic::modulo(one, other),
-                    ("abs", [one]) => symbolic::absolute(one.clone()),
+                    ("mod", [dividend, divisor]) => symbolic::remainder(dividend, divisor),
+                    ("modulo", [dividend, divisor]) => symbolic::modulo(dividend, divisor),
+                    ("abs", [operand]) => symbolic::absolute(operand.clone()),
                     ("min", _) => symbolic::minimum(terms),
                     ("max", _) => symbolic::maximum(terms),
                     _ => None,

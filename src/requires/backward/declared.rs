@@ -12,7 +12,8 @@ use super::unit::BackwardUnit;
 pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return ProcedureContract::default() };
     let positions = || unit.flow.statements.indices();
-    let changed: FxHashSet<SymbolId> = positions().flat_map(|at| unit.changes.changed_at(at)).copied().collect();
+    let changed: FxHashSet<SymbolId> =
+        positions().flat_map(|position| unit.changes.changed_at(position)).copied().collect();
     let dummies = subprogram.dummies.iter().zip(&unit.variables.dummies);
     let mut procedure = ProcedureContract {
         name: unit.tree.names.text(subprogram.name.name).to_owned(),
@@ -29,13 +30,16 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
             procedure.changes_anything |= unit.resolved.symbol(symbol).in_common;
         }
     }
-    let own_path = unit.tree.unit_path(unit.flow.unit);
-    let is_nonlocal = |root: &&VariableRoot| !matches!(root, VariableRoot::Host(host, _) if **host == own_path);
+    let unit_path = unit.tree.unit_path(unit.flow.unit);
+    let is_nonlocal = |root: &&VariableRoot| !matches!(root, VariableRoot::Host(host, _) if **host == unit_path);
     for position in positions() {
         let calls = unit.changes.calls(unit.flow.statements[position]);
         let contracts = || calls.iter().map(|callee| callee.procedure.as_ref());
-        procedure.changes.extend(contracts().flatten().flat_map(|it| &it.changes).filter(is_nonlocal).cloned());
-        let is_open = calls.is_empty() || contracts().any(|contract| contract.is_none_or(|it| it.changes_anything));
+        procedure
+            .changes
+            .extend(contracts().flatten().flat_map(|contract| &contract.changes).filter(is_nonlocal).cloned());
+        let is_open =
+            calls.is_empty() || contracts().any(|contract| contract.is_none_or(|contract| contract.changes_anything));
         procedure.changes_anything |= is_open && unit.changes.calls_at(position);
     }
     procedure
@@ -51,24 +55,27 @@ fn described_dummy(
     let name = if let DummyArgument::Name(name) = dummy { Some(unit.tree.names.text(name.name)) } else { None };
     let variable = symbol.map(|symbol| unit.resolved.symbol(symbol));
     let value = symbol.map(|symbol| unit.variables.value(symbol));
-    let intent = variable.and_then(|it| it.intent);
+    let intent = variable.and_then(|variable| variable.intent);
     let is_written = |symbol: SymbolId| {
         intent == Some(Intent::Out)
             || changed.contains(&symbol)
             || unit.resolved.symbol(symbol).is_volatile
             || unit.changes.exposed.contains(&unit.variables.root(symbol))
     };
-    let is_changeable = variable.is_none_or(|it| !it.is_value && (intent != Some(Intent::In) || it.is_pointer));
+    let is_changeable =
+        variable.is_none_or(|variable| !variable.is_value && (intent != Some(Intent::In) || variable.is_pointer));
     let first_dimension = symbol.and_then(|symbol| unit.variables.declared.spec(symbol)?.1.dimensions.first());
-    let bounds = variable.and_then(|it| it.shape.as_ref()).map(|shape| &shape.bounds);
+    let bounds = variable.and_then(|variable| variable.shape.as_ref()).map(|shape| &shape.bounds);
     CalleeDummy {
         name: name.unwrap_or("*").to_owned(),
         type_: value.as_ref().map_or(Type::Other, Formula::type_),
         rank: value.as_ref().map_or(0, Formula::rank),
         intent,
-        is_optional: variable.is_some_and(|it| it.is_optional),
+        is_optional: variable.is_some_and(|variable| variable.is_optional),
         is_changed: name.is_some() && is_changeable && symbol.is_none_or(is_written),
         has_own_shape: matches!(first_dimension, Some(DimensionSpec::Explicit(..) | DimensionSpec::Star(_))),
-        begins_at_one: bounds.is_none_or(|all| !all.is_empty() && all.iter().all(|it| it.lower == Some(1))),
+        begins_at_one: bounds.is_none_or(|dimensions| {
+            !dimensions.is_empty() && dimensions.iter().all(|dimension| dimension.lower == Some(1))
+        }),
     }
 }

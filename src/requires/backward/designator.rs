@@ -9,7 +9,7 @@ use super::relation::RelationalOperator;
 pub fn base(designator: &Formula) -> Option<VariableRoot> {
     match designator.kind() {
         Kind::Value(variable) => Some(variable.root.clone()),
-        Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) => base(of),
+        Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) => base(parent),
         _ => None,
     }
 }
@@ -53,11 +53,11 @@ pub(super) fn change_variable(
 /// Returns the prefixes of a designator that end in a subscript list or a component: `a(i)` and `a(i)%b` for `a(i)%b`.
 pub(super) fn path(designator: &Formula) -> Vec<Formula> {
     let mut steps = Vec::new();
-    let mut at = designator.clone();
-    while let Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) = at.kind() {
-        let next = of.clone();
-        steps.push(at);
-        at = next;
+    let mut prefix = designator.clone();
+    while let Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) = prefix.kind() {
+        let next = parent.clone();
+        steps.push(prefix);
+        prefix = next;
     }
     steps.reverse();
     steps
@@ -68,10 +68,10 @@ pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if base(changed) != base(part) {
         return Overlap::None;
     }
-    let (one, other) = (path(changed), path(part));
+    let (changed_path, part_path) = (path(changed), path(part));
     let mut conditions = Vec::new();
     let mut is_partial = false;
-    for (left, right) in one.iter().zip(&other) {
+    for (left, right) in changed_path.iter().zip(&part_path) {
         match (left.kind(), right.kind()) {
             (Kind::Component(_, left), Kind::Component(_, right)) => {
                 if left.name != right.name {
@@ -91,13 +91,13 @@ pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if condition.is_logical(false) {
         return Overlap::None;
     }
-    if is_partial || one.len() > other.len() {
+    if is_partial || changed_path.len() > part_path.len() {
         return Overlap::Partial;
     }
     if condition.is_logical(true) {
-        return Overlap::Inside(other[one.len()..].to_vec());
+        return Overlap::Inside(part_path[changed_path.len()..].to_vec());
     }
-    if one.len() == other.len() { Overlap::If(condition) } else { Overlap::Partial }
+    if changed_path.len() == part_path.len() { Overlap::If(condition) } else { Overlap::Partial }
 }
 
 /// Returns the condition under which two subscript lists select the same element, if it can be expressed.
@@ -112,14 +112,16 @@ fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Opt
     let mut is_known = true;
     for pair in left.iter().zip(right) {
         match pair {
-            (FormulaSubscript::Index(one), FormulaSubscript::Index(other)) if one.rank() == 0 && other.rank() == 0 => {
-                let same = build::compare(RelationalOperator::Equal, one.clone(), other.clone());
-                if same.is_logical(false) {
-                    return Some(same);
+            (FormulaSubscript::Index(left_index), FormulaSubscript::Index(right_index))
+                if left_index.rank() == 0 && right_index.rank() == 0 =>
+            {
+                let equality = build::compare(RelationalOperator::Equal, left_index.clone(), right_index.clone());
+                if equality.is_logical(false) {
+                    return Some(equality);
                 }
-                conditions.push(same);
+                conditions.push(equality);
             }
-            (one, other) => is_known &= one == other,
+            (left_subscript, right_subscript) => is_known &= left_subscript == right_subscript,
         }
     }
     is_known.then(|| super::connect::all(conditions))
@@ -128,18 +130,18 @@ fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Opt
 /// Returns the value that an assignment gives to a part of its target: `y%b` for `x%b` after `x = y`. `steps` holds the
 /// subscripts and components that select the part, and `rank` is the rank of the target.
 pub(super) fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
-    let mut made = value.clone();
+    let mut part = value.clone();
     for step in steps {
-        made = match step.kind() {
+        part = match step.kind() {
             // A scalar is assigned to each element.
-            Kind::Element(..) if made.rank() == 0 && rank > 0 => made,
-            Kind::Element(_, subscripts) if base(&made).is_some() => build::element(made, subscripts.clone()),
-            Kind::Element(_, subscripts) if matches!(made.kind(), Kind::Array(_)) => {
-                build::element(made, subscripts.clone())
+            Kind::Element(..) if part.rank() == 0 && rank > 0 => part,
+            Kind::Element(_, subscripts) if base(&part).is_some() => build::element(part, subscripts.clone()),
+            Kind::Element(_, subscripts) if matches!(part.kind(), Kind::Array(_)) => {
+                build::element(part, subscripts.clone())
             }
-            Kind::Component(_, member) if base(&made).is_some() => build::component(made, member.clone()),
+            Kind::Component(_, member) if base(&part).is_some() => build::component(part, member.clone()),
             _ => return None,
         };
     }
-    Some(made)
+    Some(part)
 }

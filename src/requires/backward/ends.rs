@@ -13,21 +13,21 @@ use super::unit::{BackwardUnit, Callee};
 
 /// Returns the statements of a unit that may end the program without a failure.
 pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEnd> {
-    let mut found = Vec::new();
+    let mut ends = Vec::new();
     for position in unit.flow.statements.indices() {
         let id = unit.flow.statements[position];
         let kind = &unit.tree.statements[id].kind;
         let is_in_action = matches!(kind, StatementKind::If { .. });
         // The callee ends the program wherever it does not fail.
         let passes = || {
-            let own = failures.all.iter().find(|failure| {
+            let own_failure = failures.all.iter().find(|failure| {
                 failure.position == position && failure.is_in_action == is_in_action && failure.via.is_empty()
             });
-            own.map_or(build::logical(false), |failure| not(&failure.condition))
+            own_failure.map_or(build::logical(false), |failure| not(&failure.condition))
         };
-        let mut add = |is_in_action, passes: Formula, stays| {
+        let mut add = |is_in_action, passes: Formula, stop_condition| {
             if !passes.is_logical(true) {
-                found.push(NormalEnd { position, is_in_action, passes, stays });
+                ends.push(NormalEnd { position, is_in_action, passes, stays: stop_condition });
             }
         };
         for callee in unit.changes.functions(id) {
@@ -45,7 +45,7 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
             add(is_in_action, passes.clone(), Some(not(&passes)));
         }
     }
-    found
+    ends
 }
 
 /// Returns the condition under which a callee does not end the program, or `None` if the callee never ends the program.
@@ -65,22 +65,28 @@ fn of_callee(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
 impl Failures {
     /// Weakens the precondition of a statement that may end the program, because the following code is then not
     /// reached.
-    pub(super) fn unless_ended(&self, unit: &BackwardUnit<'_>, position: FlowPosition, need: Formula) -> Formula {
+    pub(super) fn unless_ended(
+        &self,
+        unit: &BackwardUnit<'_>,
+        position: FlowPosition,
+        precondition: Formula,
+    ) -> Formula {
         let first = self.ends.partition_point(|end| end.position < position);
-        let mut made = need;
+        let mut weaker_precondition = precondition;
         for end in self.ends[first..].iter().take_while(|end| end.position == position) {
             // If it fails anyway, the following code imposes no condition.
-            let fails = self.certain.get(&position).is_some_and(|is_in_action| *is_in_action == end.is_in_action);
-            let Some(stays) = end.stays.as_ref().filter(|_| !fails) else { continue };
+            let is_certain_failure =
+                self.certain.get(&position).is_some_and(|is_in_action| *is_in_action == end.is_in_action);
+            let Some(stop_condition) = end.stays.as_ref().filter(|_| !is_certain_failure) else { continue };
             let id = unit.flow.statements[position];
-            made = match &unit.tree.statements[id].kind {
+            weaker_precondition = match &unit.tree.statements[id].kind {
                 // Do not lengthen an unknown condition with its guard.
-                StatementKind::If { condition, .. } if end.is_in_action && !stays.has_unknown() => {
-                    any([all([unit.lowering.expression(id, condition), stays.clone()]), made])
+                StatementKind::If { condition, .. } if end.is_in_action && !stop_condition.has_unknown() => {
+                    any([all([unit.lowering.expression(id, condition), stop_condition.clone()]), weaker_precondition])
                 }
-                _ => any([stays.clone(), made]),
+                _ => any([stop_condition.clone(), weaker_precondition]),
             };
         }
-        made
+        weaker_precondition
     }
 }

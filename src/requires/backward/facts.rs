@@ -28,14 +28,16 @@ type EdgeFacts = Vec<(BlockId, Vec<Formula>)>;
 /// Returns the reachable blocks in topological order, ignoring back edges.
 fn in_order(control: &ControlFlow) -> Vec<BlockId> {
     let mut order: Vec<BlockId> = Vec::new();
-    let mut met = vec![false; control.blocks.len()];
+    let mut visited_blocks = vec![false; control.blocks.len()];
     let mut pending = vec![(BlockId::new(0), false)];
     while let Some((block, is_done)) = pending.pop() {
         if is_done {
             order.push(block);
-        } else if !std::mem::replace(&mut met[block.index()], true) {
+        } else if !std::mem::replace(&mut visited_blocks[block.index()], true) {
             pending.push((block, true));
-            pending.extend(control.successors(block).filter(|next| !met[next.index()]).map(|next| (next, false)));
+            pending.extend(
+                control.successors(block).filter(|next| !visited_blocks[next.index()]).map(|next| (next, false)),
+            );
         }
     }
     order.reverse();
@@ -52,13 +54,13 @@ fn given(fact: &Formula, formula: &Formula) -> Formula {
     match formula.kind() {
         Kind::Any(parts) if parts.iter().any(|part| implies(fact, part)) => logical(true),
         Kind::All(parts) => {
-            let made: Vec<Formula> = parts.iter().map(|part| given(fact, part)).collect();
-            if are_same(&made, parts) { formula.clone() } else { all(made) }
+            let new_parts: Vec<Formula> = parts.iter().map(|part| given(fact, part)).collect();
+            if are_same(&new_parts, parts) { formula.clone() } else { all(new_parts) }
         }
         Kind::Call(name, parts) if &**name == "merge" && formula.rank() == 0 => match parts.as_slice() {
-            [one, _, mask] if implies(fact, mask) => given(fact, one),
-            [_, other, mask] if implies(fact, &not(mask)) => given(fact, other),
-            [one, other, mask] => merge(mask, &given(fact, one), &given(fact, other)),
+            [when_true, _, mask] if implies(fact, mask) => given(fact, when_true),
+            [_, when_false, mask] if implies(fact, &not(mask)) => given(fact, when_false),
+            [when_true, when_false, mask] => merge(mask, &given(fact, when_true), &given(fact, when_false)),
             _ => formula.clone(),
         },
         _ => formula.clone(),
@@ -69,15 +71,15 @@ impl BackwardAnalysis<'_> {
     /// Returns the facts on entry to each block.
     fn found_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
         let control = &self.unit.flow.control;
-        let mut found: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
+        let mut entry_facts: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
         // The facts on the outgoing edges of each visited block.
         let mut after: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
         for block in in_order(control) {
             let mut common: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
             let mut is_come_back_to = false;
             for before in control.predecessors(block) {
-                let of_way = after[before].iter().find(|(target, _)| *target == block);
-                let Some((_, facts)) = of_way else {
+                let edge_facts = after[before].iter().find(|(target, _)| *target == block);
+                let Some((_, facts)) = edge_facts else {
                     is_come_back_to = true;
                     continue;
                 };
@@ -92,23 +94,24 @@ impl BackwardAnalysis<'_> {
             }
             facts.truncate(MAX_FACTS);
             after[block] = self.facts_after(block, &facts);
-            found[block] = facts;
+            entry_facts[block] = facts;
         }
-        found
+        entry_facts
     }
 
-    /// Returns the facts on each outgoing edge of a block, given the facts `known` on entry to the block.
-    fn facts_after(&self, block: BlockId, known: &[Formula]) -> EdgeFacts {
-        let kept: Vec<Formula> = known.iter().filter(|fact| self.keeps(block, fact)).cloned().collect();
+    /// Returns the facts on each outgoing edge of a block, given the facts `entry_facts` on entry to the block.
+    fn facts_after(&self, block: BlockId, entry_facts: &[Formula]) -> EdgeFacts {
+        let surviving_facts: Vec<Formula> =
+            entry_facts.iter().filter(|fact| self.keeps(block, fact)).cloned().collect();
         let control = &self.unit.flow.control;
         let last = control.blocks[block].last;
         let targets: Vec<BlockId> = control.successors(block).collect();
         if targets.len() < 2 || self.unit.changes.has_changing_functions(self.unit.flow.statements[last]) {
-            return targets.into_iter().map(|target| (target, kept.clone())).collect();
+            return targets.into_iter().map(|target| (target, surviving_facts.clone())).collect();
         }
-        let ways = edge_conditions(self.unit.lowering, last, &targets);
+        let conditions = edge_conditions(self.unit.lowering, last, &targets);
         let with_condition = |(target, condition): (BlockId, Formula)| {
-            let mut facts = kept.clone();
+            let mut facts = surviving_facts.clone();
             for fact in condition.conjuncts() {
                 if is_simple(fact) && !facts.contains(fact) {
                     facts.push(fact.clone());
@@ -116,21 +119,21 @@ impl BackwardAnalysis<'_> {
             }
             (target, facts)
         };
-        targets.into_iter().zip(ways).map(with_condition).collect()
+        targets.into_iter().zip(conditions).map(with_condition).collect()
     }
 
     /// Returns whether a fact that holds at the start of a block still holds at its end.
     fn keeps(&self, block: BlockId, fact: &Formula) -> bool {
-        let of = self.unit.flow.control.blocks[block];
-        self.keep(of.first.index()..of.last.index() + 1, fact)
+        let basic_block = self.unit.flow.control.blocks[block];
+        self.keep(basic_block.first.index()..basic_block.last.index() + 1, fact)
     }
 
     /// Returns whether a fact still holds after the statements at `positions`.
     fn keep(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
         positions.all(|position| {
             let position = FlowPosition::new(position);
-            let counted = self.unit.changes.counted_at(position).map(|symbol| self.unit.variables.root(symbol));
-            !self.unit.statements.may_affect(position, fact) && counted.is_none_or(|root| !fact.may_mention(&root))
+            let counter = self.unit.changes.counted_at(position).map(|symbol| self.unit.variables.root(symbol));
+            !self.unit.statements.may_affect(position, fact) && counter.is_none_or(|root| !fact.may_mention(&root))
         })
     }
 
@@ -142,32 +145,34 @@ impl BackwardAnalysis<'_> {
 }
 
 impl Propagation<'_> {
-    /// Simplifies the precondition of a statement with the facts on entry to its block. If `need` is a non-logical
+    /// Simplifies the precondition of a statement with the facts on entry to its block. If `precondition` is a non-logical
     /// value instead of a condition, also replaces its partly unknown alternatives with one unknown value.
-    pub(super) fn reduced(&self, position: FlowPosition, mut need: Formula) -> Formula {
-        if need.size() <= SMALL {
-            return need;
+    pub(super) fn reduced(&self, position: FlowPosition, mut precondition: Formula) -> Formula {
+        if precondition.size() <= SMALL {
+            return precondition;
         }
         let control = &self.of.unit.flow.control;
         let block = control.block_of[position];
         let before = control.blocks[block].first.index()..position.index();
         for fact in &self.of.facts.get_or_init(|| self.of.found_facts())[block] {
-            let made = given(fact, &need);
-            if !made.is_same(&need) && self.of.keep(before.clone(), fact) {
-                need = made;
+            let simplified_precondition = given(fact, &precondition);
+            if !simplified_precondition.is_same(&precondition) && self.of.keep(before.clone(), fact) {
+                precondition = simplified_precondition;
             }
         }
-        if self.question.at.is_some() || need.type_() == Type::Logical {
-            return need;
+        if self.question.at.is_some() || precondition.type_() == Type::Logical {
+            return precondition;
         }
-        known_choices(&need, &|part| if self.is_arbitrary(part) { part.clone() } else { self.unknown_value(position) })
+        known_choices(&precondition, &|part| {
+            if self.is_arbitrary(part) { part.clone() } else { self.unknown_value(position) }
+        })
     }
 }
 
 /// Returns whether a condition is simple enough to record as a fact: small, and built from variables and numeric
 /// constants.
 fn is_simple(fact: &Formula) -> bool {
-    let is_other = &mut |node: &Formula| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
+    let is_complex = &mut |node: &Formula| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
     let is_condition = matches!(fact.kind(), Kind::Compare(..) | Kind::Value(_) | Kind::Not(_));
-    is_condition && fact.size() <= MAX_SIZE && fact.rank() == 0 && !fact.has_unknown() && !fact.any_node(is_other)
+    is_condition && fact.size() <= MAX_SIZE && fact.rank() == 0 && !fact.has_unknown() && !fact.any_node(is_complex)
 }

@@ -29,8 +29,8 @@ pub(super) struct Failure {
 impl Failure {
     /// Builds the requirement that `condition` holds, with this failure's location and message.
     pub(super) fn requirement(&self, condition: Formula) -> Requirement {
-        let Failure { at, message, via, is_one_of_several, .. } = self.clone();
-        Requirement { condition, at, message, via, is_one_of_several }
+        let Failure { at: location, message, via: call_chain, is_one_of_several, .. } = self.clone();
+        Requirement { condition, at: location, message, via: call_chain, is_one_of_several }
     }
 
     /// Converts this failure to an `Undecided` entry, which has a reason in place of the condition.

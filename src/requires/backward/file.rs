@@ -66,32 +66,32 @@ pub struct FileConditions<'v> {
 }
 
 impl<'v> FileConditions<'v> {
-    /// Analyses the procedures of a file. If `known` holds the results of an earlier analysis, they are reused.
+    /// Analyses the procedures of a file. If `earlier_summary` holds the results of an earlier analysis, they are reused.
     pub fn new(
         view: &'v FileView<'_>,
         program: &'v ProgramModel,
-        others: &'v SummaryLookup<'v, PreconditionSummary>,
+        summaries: &'v SummaryLookup<'v, PreconditionSummary>,
         options: &'v Options,
-        known: Option<&PreconditionSummary>,
+        earlier_summary: Option<&PreconditionSummary>,
     ) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
-        let mut made = FileConditions {
+        let mut conditions = FileConditions {
             calls: FileCalls::new(view, &program.calls),
             effects: &program.effects,
             declared: DeclaredArrays::new(tree, resolved),
             initial: InitialValues::new(tree, resolved),
             changed_by_internal: BTreeSet::new(),
-            others,
+            others: summaries,
             options,
             outcomes: RefCell::default(),
         };
-        let procedures = &made.calls.procedures;
-        made.changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
-        match known {
-            Some(known) => made.outcomes = RefCell::new(known.outcomes.clone()),
-            None => made.analyse_all(),
+        let procedures = &conditions.calls.procedures;
+        conditions.changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
+        match earlier_summary {
+            Some(summary) => conditions.outcomes = RefCell::new(summary.outcomes.clone()),
+            None => conditions.analyse_all(),
         }
-        made
+        conditions
     }
 
     /// Analyses all units, callees before their callers.
@@ -99,8 +99,8 @@ impl<'v> FileConditions<'v> {
         for CallComponent { units, is_recursive } in self.calls.components() {
             let outcomes: Vec<(UnitId, Option<UnitRequirements>)> =
                 units.iter().map(|&unit| (unit, self.analyse(unit, if is_recursive { &units } else { &[] }))).collect();
-            let found = outcomes.into_iter().filter_map(|(unit, outcome)| Some((unit, Arc::new(outcome?))));
-            self.outcomes.borrow_mut().extend(found);
+            let entries = outcomes.into_iter().filter_map(|(unit, outcome)| Some((unit, Arc::new(outcome?))));
+            self.outcomes.borrow_mut().extend(entries);
         }
     }
 
@@ -127,9 +127,9 @@ impl<'v> FileConditions<'v> {
     /// Returns the summary of this file, which the analysis of other files uses.
     pub fn summary(&self) -> PreconditionSummary {
         let outcomes = self.outcomes.borrow();
-        let known = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());
+        let contract_of = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());
         PreconditionSummary {
-            procedures: PublicProcedures::new(&self.calls.procedures, known),
+            procedures: PublicProcedures::new(&self.calls.procedures, contract_of),
             outcomes: outcomes.clone(),
         }
     }
@@ -140,7 +140,8 @@ impl<'v> FileConditions<'v> {
             let failures = failures(unit, &self.options.failures);
             let is_recursive = |&position: &FlowPosition| {
                 let statement = unit.flow.statements[position];
-                !cycle.is_empty() && self.calls.callees_of_statement(statement).iter().any(|it| cycle.contains(it))
+                !cycle.is_empty()
+                    && self.calls.callees_of_statement(statement).iter().any(|callee| cycle.contains(callee))
             };
             let recursive: Vec<FlowPosition> = unit.flow.statements.indices().filter(is_recursive).collect();
             summarise(unit, &failures, &recursive, &Decider::new(self.options.solver, &self.options.answers))
@@ -194,12 +195,12 @@ impl FileConditions<'_> {
     fn contract(&self, site: &CallSite<'_>) -> Option<Arc<ProcedureContract>> {
         let contracts = self.calls.summarised(site).into_iter().map(|location| self.procedure(location));
         let contracts: Vec<Arc<ProcedureContract>> = contracts.collect::<Option<_>>()?;
-        if let [only] = contracts.as_slice() {
-            return Some(Arc::clone(only));
+        if let [contract] = contracts.as_slice() {
+            return Some(Arc::clone(contract));
         }
         // Contracts are merged by position, so each argument must have the same position in all of them.
         let positions =
-            |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|it| it.name.as_str()));
+            |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|dummy| dummy.name.as_str()));
         let is_aligned = contracts.windows(2).all(|pair| positions(&pair[0]) == positions(&pair[1]));
         ProcedureContract::one_of(&contracts).filter(|_| is_aligned).map(Arc::new)
     }

@@ -309,30 +309,30 @@ impl Formula {
         let hash = hasher.finish();
         let (mut size, mut roots, mut subjects) = (1_u32, 0, 0);
         let mut quantifier = 0;
-        let mut holds = Holds { allocation: kind.allocation().is_some(), ..Holds::default() };
+        let mut contents = Holds { allocation: kind.allocation().is_some(), ..Holds::default() };
         kind.each_part(&mut |part| {
             size = size.saturating_add(part.0.size);
             quantifier = quantifier.max(part.0.quantifier);
             roots |= part.0.roots;
             subjects |= part.0.subjects;
-            holds.unknown |= part.0.holds.unknown;
-            holds.allocation |= part.0.holds.allocation;
-            holds.code |= part.0.holds.code;
-            holds.shared |= part.0.holds.shared;
+            contents.unknown |= part.0.holds.unknown;
+            contents.allocation |= part.0.holds.allocation;
+            contents.code |= part.0.holds.code;
+            contents.shared |= part.0.holds.shared;
         });
         match &kind {
             Kind::Value(variable) => {
                 roots |= root_bit(&variable.root);
-                holds.shared = variable.root.is_shared();
+                contents.shared = variable.root.is_shared();
             }
             Kind::Input(input) => {
                 roots |= input.before.0.roots;
-                holds.shared = input.before.0.holds.shared;
+                contents.shared = input.before.0.holds.shared;
             }
             Kind::Bound(_) => roots = bit(hash),
             Kind::ForAll(counter, _) => quantifier = quantifier.max(counter.number),
-            Kind::Unknown(_) => holds.unknown = true,
-            Kind::Call(name, _) => holds.code |= matches!(&**name, "ichar" | "iachar"),
+            Kind::Unknown(_) => contents.unknown = true,
+            Kind::Call(name, _) => contents.code |= matches!(&**name, "ichar" | "iachar"),
             _ => {}
         }
         match &kind {
@@ -343,7 +343,7 @@ impl Formula {
             _ => subjects = bit(hash),
         }
         let (type_, rank) = super::typing::type_and_rank(&kind);
-        Formula(Arc::new(FormulaNode { hash, size, roots, subjects, holds, quantifier, type_, rank, kind }))
+        Formula(Arc::new(FormulaNode { hash, size, roots, subjects, holds: contents, quantifier, type_, rank, kind }))
     }
 
     /// The expression's form.
@@ -384,10 +384,10 @@ impl Formula {
 
     /// Returns whether no two of the conditions test the same expression.
     pub fn are_unrelated(parts: &[Formula]) -> bool {
-        let mut met = 0;
+        let mut seen_subjects = 0;
         parts.iter().all(|part| {
-            let is_new = met & part.0.subjects == 0;
-            met |= part.0.subjects;
+            let is_new = seen_subjects & part.0.subjects == 0;
+            seen_subjects |= part.0.subjects;
             is_new
         })
     }
@@ -425,11 +425,11 @@ impl Formula {
 
     /// Returns whether `part` is this expression or one of its subexpressions.
     pub fn contains(&self, part: &Formula) -> bool {
-        let mut found = self == part;
+        let mut is_found = self == part;
         if self.may_contain(part) {
-            self.kind().each_part(&mut |inner| found = found || inner.contains(part));
+            self.kind().each_part(&mut |inner| is_found = is_found || inner.contains(part));
         }
-        found
+        is_found
     }
 
     /// Returns the highest id of any quantifier in the expression, or 0 if there is no quantifier.
@@ -442,9 +442,9 @@ impl Formula {
         if test(self) {
             return true;
         }
-        let mut found = false;
-        self.kind().each_part(&mut |part| found = found || part.any_node(test));
-        found
+        let mut is_found = false;
+        self.kind().each_part(&mut |part| is_found = is_found || part.any_node(test));
+        is_found
     }
 
     /// Returns the first unknown value in the expression.
@@ -452,19 +452,19 @@ impl Formula {
         if !self.0.holds.unknown {
             return None;
         }
-        let mut found = None;
+        let mut first_unknown = None;
         self.any_node(&mut |node| {
             if let Kind::Unknown(unknown) = node.kind() {
-                found = Some(unknown.clone());
+                first_unknown = Some(unknown.clone());
             }
-            found.is_some()
+            first_unknown.is_some()
         });
-        found
+        first_unknown
     }
 
     /// Returns whether the expression is the logical constant `value`.
     pub fn is_logical(&self, value: bool) -> bool {
-        matches!(self.kind(), Kind::Logical(known) if *known == value)
+        matches!(self.kind(), Kind::Logical(constant) if *constant == value)
     }
 
     /// Returns the expression's value if it is an integer constant.
@@ -515,7 +515,7 @@ impl Kind {
             match object.kind() {
                 Kind::Value(variable) => return variable.is_allocatable.then_some(object),
                 Kind::Component(_, member) if member.is_allocatable => return Some(object),
-                Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) => object = of,
+                Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) => object = parent,
                 _ => return None,
             }
         }

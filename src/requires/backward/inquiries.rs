@@ -13,10 +13,10 @@ pub(super) fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formu
             if is_inquiry(name)
                 && let [object, rest @ ..] = arguments.as_slice() =>
         {
-            let mut go = |part: &Formula| substitute_values(part, change);
-            let mut made = vec![with_subscripts(object, &mut go)];
-            made.extend(rest.iter().map(go));
-            Some(if made == *arguments { node.clone() } else { build::call(name, made) })
+            let mut recurse = |part: &Formula| substitute_values(part, change);
+            let mut new_arguments = vec![with_subscripts(object, &mut recurse)];
+            new_arguments.extend(rest.iter().map(recurse));
+            Some(if new_arguments == *arguments { node.clone() } else { build::call(name, new_arguments) })
         }
         _ => change(node),
     })
@@ -27,9 +27,10 @@ pub(super) fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Form
     match designator.kind() {
         Kind::Value(_) => designator.clone(),
         Kind::Component(object, member) => build::component(with_subscripts(object, change), member.clone()),
-        Kind::Element(array, subscripts) => {
-            build::element(with_subscripts(array, change), subscripts.iter().map(|one| one.map(change)).collect())
-        }
+        Kind::Element(array, subscripts) => build::element(
+            with_subscripts(array, change),
+            subscripts.iter().map(|subscript| subscript.map(change)).collect(),
+        ),
         Kind::Substring(text, first, last) => {
             let [first, last] = [first, last].map(|bound| bound.as_ref().map(&mut *change));
             Formula::new(Kind::Substring(with_subscripts(text, change), first, last))
@@ -51,7 +52,7 @@ pub(super) fn before_allocation(formula: &Formula, object: &Formula, is_allocate
             ("size", []) => bounds
                 .iter()
                 .map(extent)
-                .reduce(|one, other| Some(build::arithmetic(FormulaOperator::Multiply, one?, other?)))?,
+                .reduce(|product, factor| Some(build::arithmetic(FormulaOperator::Multiply, product?, factor?)))?,
             ("size", [dimension]) => {
                 extent(bounds.get(usize::try_from(dimension.as_integer()?).ok()?.checked_sub(1)?)?)
             }

@@ -15,7 +15,9 @@ const MAX_ELEMENTS: usize = 32;
 /// Simplifies a reference to an intrinsic function, or returns `None` if no simplification applies.
 pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
     match (name, arguments) {
-        ("merge", [one, other, mask]) if matches!(mask.kind(), Kind::Logical(_)) => Some(merge(mask, one, other)),
+        ("merge", [when_true, when_false, mask]) if matches!(mask.kind(), Kind::Logical(_)) => {
+            Some(merge(mask, when_true, when_false))
+        }
         ("all" | "any", [mask]) => reduce(name == "all", mask),
         ("size", [array]) => size(array),
         ("size", [array, dimension]) => extent(array, dimension.as_integer()?),
@@ -63,13 +65,13 @@ fn of_integers(name: &str, arguments: &[Formula]) -> Option<Formula> {
 
 /// Returns the smallest or the largest of some constants.
 fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
-    let is_less = |one: &Formula, other: &Formula| Some(number(one)? < number(other)?);
+    let is_less = |left: &Formula, right: &Formula| Some(number(left)? < number(right)?);
     let mut best: Option<&Formula> = None;
     for argument in arguments {
-        let known = best
+        let is_better = best
             .map_or(Some(true), |best| if name == "min" { is_less(argument, best) } else { is_less(best, argument) });
         number(argument)?;
-        if known? {
+        if is_better? {
             best = Some(argument);
         }
     }
@@ -77,13 +79,13 @@ fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
 }
 
 /// Simplifies ALL or ANY of a mask that is a scalar or an array constructor.
-fn reduce(is_all: bool, mask: &Formula) -> Option<Formula> {
+fn reduce(is_conjunction: bool, mask: &Formula) -> Option<Formula> {
     if mask.rank() == 0 {
         return Some(mask.clone());
     }
     let count = elements(mask)?;
-    let parts = (0..count).map(|at| element_of(mask, at)).collect::<Option<Vec<_>>>()?;
-    Some(if is_all { all(parts) } else { any(parts) })
+    let parts = (0..count).map(|index| element_of(mask, index)).collect::<Option<Vec<_>>>()?;
+    Some(if is_conjunction { all(parts) } else { any(parts) })
 }
 
 /// Returns the number of elements of an array expression in which every array is an array constructor.
@@ -115,18 +117,18 @@ fn elements(formula: &Formula) -> Option<usize> {
     count.filter(|count| is_known && !limits::exceeds!(*count, MAX_ELEMENTS))
 }
 
-/// Returns the element at index `at` of an elementwise array expression.
-fn element_of(formula: &Formula, at: usize) -> Option<Formula> {
-    let mut is_there = true;
-    let made = substitute(formula, &mut |node| match node.kind() {
+/// Returns the element at index `index` of an elementwise array expression.
+fn element_of(formula: &Formula, index: usize) -> Option<Formula> {
+    let mut is_in_bounds = true;
+    let element = substitute(formula, &mut |node| match node.kind() {
         Kind::Array(parts) => {
-            let part = parts.get(at).cloned();
-            is_there &= part.is_some();
+            let part = parts.get(index).cloned();
+            is_in_bounds &= part.is_some();
             part
         }
         _ => None,
     });
-    is_there.then_some(made)
+    is_in_bounds.then_some(element)
 }
 
 fn size(array: &Formula) -> Option<Formula> {
@@ -144,16 +146,16 @@ fn size(array: &Formula) -> Option<Formula> {
 }
 
 fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
-    let at = usize::try_from(dimension).ok()?.checked_sub(1)?;
+    let index = usize::try_from(dimension).ok()?.checked_sub(1)?;
     match array.kind() {
         Kind::Element(_, subscripts) => {
             let ranked = |subscript: &&FormulaSubscript| match subscript {
                 FormulaSubscript::Index(index) => index.rank() > 0,
                 FormulaSubscript::Section(..) => true,
             };
-            extent_of_subscript(subscripts.iter().filter(ranked).nth(at)?)
+            extent_of_subscript(subscripts.iter().filter(ranked).nth(index)?)
         }
-        _ if array.rank() == 1 && at == 0 => {
+        _ if array.rank() == 1 && index == 0 => {
             Some(size(array).unwrap_or_else(|| Formula::new(Kind::Call("size".into(), vec![array.clone()]))))
         }
         _ => None,

@@ -53,34 +53,34 @@ impl Linear {
 
     /// Returns the coefficient of `atom` in the sum.
     pub(super) fn factor(&self, atom: &Formula) -> i64 {
-        self.terms.iter().find(|(other, _)| other == atom).map_or(0, |(_, factor)| *factor)
+        self.terms.iter().find(|(candidate, _)| candidate == atom).map_or(0, |(_, factor)| *factor)
     }
 
     /// Returns the sum as an expression.
     pub(super) fn formula(&self) -> Formula {
-        let mut made: Option<Formula> = None;
+        let mut result: Option<Formula> = None;
         let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
         // Positive terms come first: `n - k`, not `-k + n`.
         let (positive, negative_terms): (Vec<_>, Vec<_>) = self.terms.iter().partition(|(_, factor)| *factor > 0);
         for (atom, factor) in positive {
             let term = scaled(atom, *factor);
-            made = Some(made.map_or(term.clone(), |sum| raw(FormulaOperator::Add, sum, term)));
+            result = Some(result.map_or(term.clone(), |sum| raw(FormulaOperator::Add, sum, term)));
         }
-        if made.is_none() && self.constant != 0 && !negative_terms.is_empty() {
-            made = Some(integer(self.constant));
+        if result.is_none() && self.constant != 0 && !negative_terms.is_empty() {
+            result = Some(integer(self.constant));
             for (atom, factor) in negative_terms {
-                made = made.map(|sum| raw(FormulaOperator::Subtract, sum, scaled(atom, -factor)));
+                result = result.map(|sum| raw(FormulaOperator::Subtract, sum, scaled(atom, -factor)));
             }
-            return made.unwrap_or_else(|| integer(self.constant));
+            return result.unwrap_or_else(|| integer(self.constant));
         }
         for (atom, factor) in negative_terms {
             let term = scaled(atom, factor.saturating_neg());
-            made = Some(match made {
+            result = Some(match result {
                 Some(sum) => raw(FormulaOperator::Subtract, sum, term),
                 None => negative(term),
             });
         }
-        match (made, self.constant) {
+        match (result, self.constant) {
             (None, constant) => integer(constant),
             (Some(sum), 0) => sum,
             (Some(sum), constant) if constant > 0 => raw(FormulaOperator::Add, sum, integer(constant)),
@@ -92,7 +92,7 @@ impl Linear {
 /// Converts an expression to a sum over indices into `atoms`, so that the terms keep their source order.
 fn numbered_sum<'f>(formula: &'f Formula, atoms: &mut Vec<&'f Formula>) -> Option<Affine<usize>> {
     linear_sum(formula, &Formula::as_integer, &mut |atom| {
-        let index = atoms.iter().position(|&known| known == atom).unwrap_or_else(|| {
+        let index = atoms.iter().position(|&candidate| candidate == atom).unwrap_or_else(|| {
             atoms.push(atom);
             atoms.len() - 1
         });

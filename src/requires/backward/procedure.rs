@@ -54,28 +54,32 @@ pub enum Ends {
 
 impl ProcedureContract {
     /// Combines the contracts of several possible callees. A variable may change if any callee may change it.
-    pub fn one_of(several: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
-        let (first, others) = several.split_first()?;
-        let mut made = ProcedureContract {
+    pub fn one_of(contracts: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
+        let (first, remaining_contracts) = contracts.split_first()?;
+        let mut combined_contract = ProcedureContract {
             name: first.name.clone(),
             dummies: first.dummies.clone(),
             changes: first.changes.clone(),
             changes_anything: first.changes_anything,
             is_one_of_several: true,
-            ends: if several.iter().all(|one| matches!(one.ends, Ends::Never)) { Ends::Never } else { Ends::Perhaps },
+            ends: if contracts.iter().all(|contract| matches!(contract.ends, Ends::Never)) {
+                Ends::Never
+            } else {
+                Ends::Perhaps
+            },
             ..ProcedureContract::default()
         };
-        for other in others {
-            if other.dummies.len() != made.dummies.len() {
+        for contract in remaining_contracts {
+            if contract.dummies.len() != combined_contract.dummies.len() {
                 return None;
             }
-            for (dummy, of_other) in made.dummies.iter_mut().zip(&other.dummies) {
-                dummy.is_changed |= of_other.is_changed;
+            for (dummy, counterpart) in combined_contract.dummies.iter_mut().zip(&contract.dummies) {
+                dummy.is_changed |= counterpart.is_changed;
             }
-            made.changes.extend(other.changes.iter().cloned());
-            made.changes_anything |= other.changes_anything;
+            combined_contract.changes.extend(contract.changes.iter().cloned());
+            combined_contract.changes_anything |= contract.changes_anything;
         }
-        Some(made)
+        Some(combined_contract)
     }
 }
 

@@ -45,8 +45,8 @@ pub(super) struct Goal {
 impl Goal {
     /// Creates the goal that a condition holds whenever a statement is executed.
     pub(super) fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
-        let at = Some((position, is_in_action, condition));
-        Goal { at, at_return: build::logical(true), covers_all_paths: false, is_all_or_nothing: false }
+        let target = Some((position, is_in_action, condition));
+        Goal { at: target, at_return: build::logical(true), covers_all_paths: false, is_all_or_nothing: false }
     }
 
     /// Creates the goal that a failure does not happen.
@@ -129,7 +129,7 @@ impl<'u> BackwardAnalysis<'u> {
     /// Prepares the analysis of a unit with the given failure points.
     pub(super) fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
         let loops = LoopForest::new(&unit.flow.control);
-        let mut made = BackwardAnalysis {
+        let mut analysis = BackwardAnalysis {
             unit,
             failures,
             loops,
@@ -141,8 +141,8 @@ impl<'u> BackwardAnalysis<'u> {
             facts: OnceCell::new(),
             last_active: OnceCell::new(),
         };
-        made.fails = made.always_failing();
-        made
+        analysis.fails = analysis.always_failing();
+        analysis
     }
 
     /// Returns whether the unit never returns, whatever its input.
@@ -153,15 +153,15 @@ impl<'u> BackwardAnalysis<'u> {
     /// Returns the given positions and all positions that are reachable from them.
     pub(super) fn at_or_after(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
-        let mut found = FixedBitSet::with_capacity(self.unit.flow.statements.len());
-        let mut later: Vec<BlockId> = Vec::new();
+        let mut reachable_positions = FixedBitSet::with_capacity(self.unit.flow.statements.len());
+        let mut successors: Vec<BlockId> = Vec::new();
         for &position in positions {
             let block = control.block_of[position];
-            found.insert_range(position.index()..control.blocks[block].last.index() + 1);
-            later.extend(control.successors(block));
+            reachable_positions.insert_range(position.index()..control.blocks[block].last.index() + 1);
+            successors.extend(control.successors(block));
         }
-        found.extend(control.positions_in(&control.reachable_from(&later)).map(FlowPosition::index));
-        found
+        reachable_positions.extend(control.positions_in(&control.reachable_from(&successors)).map(FlowPosition::index));
+        reachable_positions
     }
 
     /// Returns whether control may reach a statement and continue after it without failing.
@@ -171,47 +171,50 @@ impl<'u> BackwardAnalysis<'u> {
 
     fn always_failing(&self) -> FixedBitSet {
         let control = &self.unit.flow.control;
-        let mut fails = FixedBitSet::with_capacity(control.blocks.len());
+        let mut failing_blocks = FixedBitSet::with_capacity(control.blocks.len());
         for (&position, &is_action_only) in &self.failures.certain {
             let block = control.block_of[position];
             if !is_action_only && !self.may_leave_in_action(block, position) {
-                fails.insert(block.index());
+                failing_blocks.insert(block.index());
             }
         }
-        let mut pending: Vec<BlockId> = fails.ones().map(BlockId::new).collect();
+        let mut pending: Vec<BlockId> = failing_blocks.ones().map(BlockId::new).collect();
         while let Some(block) = pending.pop() {
             for before in control.predecessors(block) {
                 let may_leave = self.may_leave_in_action(before, control.blocks[before].last + 1);
                 if !may_leave
-                    && !fails.contains(before.index())
-                    && control.successors(before).all(|next| fails.contains(next.index()))
+                    && !failing_blocks.contains(before.index())
+                    && control.successors(before).all(|next| failing_blocks.contains(next.index()))
                 {
-                    fails.insert(before.index());
+                    failing_blocks.insert(before.index());
                     pending.push(before);
                 }
             }
         }
-        fails
+        failing_blocks
     }
 
     /// Returns whether control may leave a block before position `end` through a one-line IF. The IF's action must be a
     /// RETURN, or a STOP that is not a certain failure.
     pub(super) fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
-        let of = self.unit.flow.control.blocks[block];
-        (of.first.index()..=of.last.index()).map(FlowPosition::new).take_while(|&at| at < end).any(|position| {
-            let id = self.unit.flow.statements[position];
-            let action = self.unit.tree.statements[id].kind.action();
-            let is_certain = self.failures.certain.contains_key(&position);
-            action.is_some_and(|action| {
-                matches!(action.kind, StatementKind::Return(_))
-                    || matches!(action.kind, StatementKind::Stop { .. }) && !is_certain
+        let basic_block = self.unit.flow.control.blocks[block];
+        (basic_block.first.index()..=basic_block.last.index())
+            .map(FlowPosition::new)
+            .take_while(|&position| position < end)
+            .any(|position| {
+                let id = self.unit.flow.statements[position];
+                let action = self.unit.tree.statements[id].kind.action();
+                let is_certain = self.failures.certain.contains_key(&position);
+                action.is_some_and(|action| {
+                    matches!(action.kind, StatementKind::Return(_))
+                        || matches!(action.kind, StatementKind::Stop { .. }) && !is_certain
+                })
             })
-        })
     }
 
     /// Returns the precondition on entry to the unit, or `None` if it cannot be computed.
     pub(super) fn on_entry(&self, question: &Goal) -> Option<Precondition> {
-        self.on_entry_in_part(question).ok().map(|(need, _)| need)
+        self.on_entry_in_part(question).ok().map(|(precondition, _)| precondition)
     }
 
     /// Returns the precondition on entry to the unit and, if part of it became unknown, the reason. Returns an error if
@@ -222,18 +225,18 @@ impl<'u> BackwardAnalysis<'u> {
             return Err(GivenUp::TooLarge);
         }
         let count = control.blocks.len();
-        let leads_there = match &question.at {
+        let relevant_blocks = match &question.at {
             None => {
-                let mut all = FixedBitSet::with_capacity(count);
-                all.insert_range(..);
-                Rc::new(all)
+                let mut all_blocks = FixedBitSet::with_capacity(count);
+                all_blocks.insert_range(..);
+                Rc::new(all_blocks)
             }
             Some((position, ..)) => self.leading_to(control.block_of[*position]),
         };
-        let mut way = Propagation {
+        let mut propagation = Propagation {
             of: self,
             question,
-            leads_there,
+            leads_there: relevant_blocks,
             known: index_vec![None; count],
             going_on: index_vec![None; count],
             depth: 0,
@@ -244,10 +247,14 @@ impl<'u> BackwardAnalysis<'u> {
             arbitrary: OnceCell::new(),
             tangled: None,
         };
-        let need = way.entering(BlockId::new(0));
-        let need = way.results(need);
-        self.work_left.set(self.work_left.get().saturating_sub(way.work));
-        if way.is_given_up { Err(way.lost.unwrap_or(GivenUp::TooLarge)) } else { Ok((need, way.lost)) }
+        let precondition = propagation.entering(BlockId::new(0));
+        let precondition = propagation.results(precondition);
+        self.work_left.set(self.work_left.get().saturating_sub(propagation.work));
+        if propagation.is_given_up {
+            Err(propagation.lost.unwrap_or(GivenUp::TooLarge))
+        } else {
+            Ok((precondition, propagation.lost))
+        }
     }
 }
 
@@ -279,8 +286,8 @@ impl Propagation<'_> {
         if self.of.loops.blocks(block).is_none() {
             return self.block(block);
         }
-        let (need, unit) = (self.entering_loop(block)?, self.of.unit);
-        Some(unit.statements.before_implicit(need, unit.flow.control.blocks[block].first))
+        let (precondition, unit) = (self.entering_loop(block)?, self.of.unit);
+        Some(unit.statements.before_implicit(precondition, unit.flow.control.blocks[block].first))
     }
 
     /// Returns the precondition on the edge from one block to another.
@@ -298,10 +305,10 @@ impl Propagation<'_> {
         if self.is_given_up {
             return None;
         }
-        if let Some(known) = &self.known[block] {
-            return known.clone();
+        if let Some(cached_precondition) = &self.known[block] {
+            return cached_precondition.clone();
         }
-        let need = if !self.leads_there.contains(block.index()) {
+        let precondition = if !self.leads_there.contains(block.index()) {
             // The goal is not reachable from this block.
             self.otherwise(self.of.fails.contains(block.index()))
         } else if limits::exceeds!(self.depth, MAX_DEPTH) {
@@ -309,51 +316,55 @@ impl Propagation<'_> {
             None
         } else {
             self.depth += 1;
-            let need = self.through(block);
+            let precondition = self.through(block);
             self.depth -= 1;
-            need
+            precondition
         };
-        self.known[block] = Some(need.clone());
-        need
+        self.known[block] = Some(precondition.clone());
+        precondition
     }
 
-    /// Returns the precondition at a point from which the target statement cannot be reached. `fails` is set if the
+    /// Returns the precondition at a point from which the target statement cannot be reached. `is_failing` is set if the
     /// path fails there.
-    fn otherwise(&self, fails: bool) -> Precondition {
-        if !fails || self.question.covers_all_paths {
-            return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !fails);
+    fn otherwise(&self, is_failing: bool) -> Precondition {
+        if !is_failing || self.question.covers_all_paths {
+            return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !is_failing);
         }
         None
     }
 
     fn through(&mut self, block: BlockId) -> Precondition {
         let unit = self.of.unit;
-        let of = unit.flow.control.blocks[block];
-        let mut need = self.after(block);
-        let mut next = Some(of.last);
+        let basic_block = unit.flow.control.blocks[block];
+        let mut precondition = self.after(block);
+        let mut next = Some(basic_block.last);
         while let Some(position) = next {
-            next = self.previous_statement(position, of.first);
-            let size = need.as_ref().map_or(0, Formula::size);
-            need = self.statement(position, need);
-            if self.question.at.as_ref().is_some_and(|(at, ..)| *at != position) {
-                need = need.map(|need| self.of.failures.unless_ended(unit, position, need));
+            next = self.previous_statement(position, basic_block.first);
+            let size = precondition.as_ref().map_or(0, Formula::size);
+            precondition = self.statement(position, precondition);
+            if self.question.at.as_ref().is_some_and(|(target, ..)| *target != position) {
+                precondition =
+                    precondition.map(|precondition| self.of.failures.unless_ended(unit, position, precondition));
             }
-            need = need.map(|need| unit.statements.before_implicit(need, position));
-            let may_shrink = |need: &Formula| position == of.first || need.size() > size.max(MAX_SIZE / 4);
-            need = need.map(|need| if may_shrink(&need) { self.reduced(position, need) } else { need });
+            precondition = precondition.map(|precondition| unit.statements.before_implicit(precondition, position));
+            let may_shrink =
+                |precondition: &Formula| position == basic_block.first || precondition.size() > size.max(MAX_SIZE / 4);
+            precondition = precondition.map(|precondition| {
+                if may_shrink(&precondition) { self.reduced(position, precondition) } else { precondition }
+            });
             let largest = if limits::exceeds!(self.work, MAX_WORK) { MAX_LATE } else { MAX_SIZE };
-            if let Some(large) = need.take_if(|need| limits::exceeds!(need.size(), largest)) {
+            if let Some(large) = precondition.take_if(|precondition| limits::exceeds!(precondition.size(), largest)) {
                 if self.question.is_all_or_nothing {
                     self.is_given_up = true;
                     break;
                 }
-                need = self.without_large_parts(&large, largest / 2, position);
+                precondition = self.without_large_parts(&large, largest / 2, position);
             }
         }
-        self.work += u64::from(need.as_ref().map_or(1, Formula::size));
-        let most = if self.question.at.is_some() { MAX_WORK + MAX_WORK / 4 } else { MAX_WORK };
-        self.is_given_up |= limits::exceeds!(self.work, most);
-        need
+        self.work += u64::from(precondition.as_ref().map_or(1, Formula::size));
+        let work_limit = if self.question.at.is_some() { MAX_WORK + MAX_WORK / 4 } else { MAX_WORK };
+        self.is_given_up |= limits::exceeds!(self.work, work_limit);
+        precondition
     }
 
     /// Records why the propagation gives up, and returns an unknown condition or value as the precondition.
@@ -365,19 +376,19 @@ impl Propagation<'_> {
         Some(self.of.unit.unknowns.truth(self.of.unit.flow.statements[position]))
     }
 
-    /// Drops the largest parts of a condition until its size is at most `most`. The smaller parts stay exact.
-    fn without_large_parts(&mut self, large: &Formula, most: u32, position: FlowPosition) -> Precondition {
-        let lost = self.lose(GivenUp::TooLarge, position)?;
+    /// Drops the largest parts of a condition until its size is at most `max_size`. The smaller parts stay exact.
+    fn without_large_parts(&mut self, large: &Formula, max_size: u32, position: FlowPosition) -> Precondition {
+        let unknown_part = self.lose(GivenUp::TooLarge, position)?;
         let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();
         sizes.sort_unstable();
         let mut total = 0;
-        let fitting = sizes.iter().take_while(|&&size| {
+        let fitting_sizes = sizes.iter().take_while(|&&size| {
             total += size;
-            total <= most
+            total <= max_size
         });
-        let largest_kept = fitting.last().copied().unwrap_or(0);
-        let kept = large.conjuncts().iter().filter(|part| part.size() <= largest_kept);
-        Some(all(kept.cloned().chain([lost])))
+        let largest_kept = fitting_sizes.last().copied().unwrap_or(0);
+        let small_parts = large.conjuncts().iter().filter(|part| part.size() <= largest_kept);
+        Some(all(small_parts.cloned().chain([unknown_part])))
     }
 
     /// Returns the postcondition of the last statement of a block.
@@ -391,33 +402,33 @@ impl Propagation<'_> {
         }
         let needs: Vec<Precondition> = targets.iter().map(|&target| self.along(block, target)).collect();
         // If all paths have the same precondition, their conditions do not matter.
-        let mut needed = needs.iter().flatten();
-        let first = needed.next()?;
+        let mut preconditions = needs.iter().flatten();
+        let first = preconditions.next()?;
         let may_fail = self.asks_number() && needs.iter().any(Option::is_none);
-        if needed.all(|need| need == first) && !may_fail {
+        if preconditions.all(|precondition| precondition == first) && !may_fail {
             return Some(first.clone());
         }
-        let ways = edge_conditions(unit.lowering, last, &targets);
-        self.chosen(ways.into_iter().zip(needs).collect())
+        let conditions = edge_conditions(unit.lowering, last, &targets);
+        self.chosen(conditions.into_iter().zip(needs).collect())
     }
 
     /// Returns the precondition of a statement.
     pub(super) fn statement(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
         let unit = self.of.unit;
         let id = unit.flow.statements[position];
-        let asked = match &self.question.at {
-            Some((at, in_action, condition)) if *at == position => Some((*in_action, condition.clone())),
+        let goal = match &self.question.at {
+            Some((target, in_action, condition)) if *target == position => Some((*in_action, condition.clone())),
             _ => None,
         };
         let failing = self.of.failures.certain.get(&position).copied();
         let kind = &unit.tree.statements[id].kind;
         let StatementKind::If { condition, action } = kind else {
-            if let Some((_, condition)) = asked {
+            if let Some((_, condition)) = goal {
                 return Some(condition);
             }
             return if failing.is_some() { self.otherwise(true) } else { self.before(position, after) };
         };
-        if let Some((false, condition)) = asked {
+        if let Some((false, condition)) = goal {
             return Some(condition);
         }
         if failing == Some(false) {
@@ -427,24 +438,24 @@ impl Propagation<'_> {
         if is_jump {
             return after.map(|after| unit.statements.before_functions(&after, id));
         }
-        let is_met = asked.is_some() || failing.is_some();
+        let is_goal_or_failure = goal.is_some() || failing.is_some();
         let leaves = matches!(action.kind, StatementKind::Return(_) | StatementKind::Stop { .. });
-        if let (false, false, Some(need)) = (is_met, leaves, &after)
-            && !self.is_affected(position, need)
+        if let (false, false, Some(postcondition)) = (is_goal_or_failure, leaves, &after)
+            && !self.is_affected(position, postcondition)
         {
             return after;
         }
-        let inside = match asked {
+        let action_precondition = match goal {
             Some((_, condition)) => Some(condition),
             None if failing == Some(true) => self.otherwise(true),
             None if leaves => Some(self.question.at_return.clone()),
             None => self.before(position, after.clone()),
         };
-        let need = self.chosen(vec![
-            (unit.lowering.expression(id, condition), inside),
+        let precondition = self.chosen(vec![
+            (unit.lowering.expression(id, condition), action_precondition),
             (super::connect::not(&unit.lowering.expression(id, condition)), after),
         ]);
-        need.map(|need| unit.statements.before_functions(&need, id))
+        precondition.map(|precondition| unit.statements.before_functions(&precondition, id))
     }
 
     /// Returns the precondition of a statement for the postcondition `after`, assuming that the statement does not
@@ -462,14 +473,14 @@ impl Propagation<'_> {
 /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under which it
 /// is taken. Paths without a precondition are omitted.
 pub(super) fn chosen(needs: Vec<(Formula, Precondition)>) -> Precondition {
-    let mut needed: Vec<(Formula, Formula)> =
-        needs.into_iter().filter_map(|(condition, need)| Some((condition, need?))).collect();
+    let mut paths: Vec<(Formula, Formula)> =
+        needs.into_iter().filter_map(|(condition, precondition)| Some((condition, precondition?))).collect();
     // Make a path without a precondition the default case, so that the others keep their own conditions.
-    needed.sort_by_key(|(_, need)| need.is_logical(true));
-    let mut needed = needed.into_iter().rev();
-    let (_, mut made) = needed.next()?;
-    for (condition, need) in needed {
-        made = build::merge(&condition, &need, &made);
+    paths.sort_by_key(|(_, precondition)| precondition.is_logical(true));
+    let mut paths = paths.into_iter().rev();
+    let (_, mut result) = paths.next()?;
+    for (condition, precondition) in paths {
+        result = build::merge(&condition, &precondition, &result);
     }
-    Some(made)
+    Some(result)
 }

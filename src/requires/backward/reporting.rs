@@ -25,15 +25,22 @@ pub(super) fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContrac
     if procedure.changes.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
         return true;
     }
-    let has_result = procedure.dummies.iter().any(|it| it.is_changed && it.intent.is_some_and(|it| it != Intent::In));
+    let has_result = procedure
+        .dummies
+        .iter()
+        .any(|dummy| dummy.is_changed && dummy.intent.is_some_and(|intent| intent != Intent::In));
     let takes_string = procedure.dummies.iter().any(|dummy| matches!(dummy.type_, Type::Character(_)));
     !has_result && takes_string && assigned_variables(unit).iter().all(|root| matches!(root, VariableRoot::Local(_)))
 }
 
 /// Returns whether a procedure seems to take a message: a character argument that none of its requirements mentions.
 pub(super) fn takes_message(procedure: &ProcedureContract) -> bool {
-    let is_checked = |at| procedure.requirements.iter().any(|it| it.condition.mentions(&VariableRoot::Dummy(at)));
-    (0..).zip(&procedure.dummies).any(|(at, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(at))
+    let is_checked = |position| {
+        procedure.requirements.iter().any(|requirement| requirement.condition.mentions(&VariableRoot::Dummy(position)))
+    };
+    (0..)
+        .zip(&procedure.dummies)
+        .any(|(position, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(position))
 }
 
 /// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.

@@ -17,20 +17,24 @@ impl Propagation<'_> {
         if !self.asks_number() {
             return chosen(needs);
         }
-        let failing: Vec<Formula> = needs.iter().filter(|(_, need)| need.is_none()).map(|(it, _)| it.clone()).collect();
-        for (_, need) in &mut needs {
-            need.take_if(|need| self.is_arbitrary(need));
+        let failing: Vec<Formula> = needs
+            .iter()
+            .filter(|(_, precondition)| precondition.is_none())
+            .map(|(condition, _)| condition.clone())
+            .collect();
+        for (_, precondition) in &mut needs {
+            precondition.take_if(|precondition| self.is_arbitrary(precondition));
         }
-        let made = chosen(needs)?;
+        let result = chosen(needs)?;
         // A failure for other values of a status matters to the code that sets the status.
-        let is_of_status = |condition: &&Formula| match condition.kind() {
+        let is_status_test = |condition: &&Formula| match condition.kind() {
             Kind::Compare(_, left, right) if build::is_constant(right) && condition.size() <= MAX_SIZE => {
-                matches!(left.kind(), Kind::Value(variable) if made.mentions(&variable.root))
+                matches!(left.kind(), Kind::Value(variable) if result.mentions(&variable.root))
             }
             _ => false,
         };
-        let known = failing.iter().filter(is_of_status);
-        Some(known.fold(made.clone(), |made, condition| merge(condition, self.arbitrary(&made), &made)))
+        let status_tests = failing.iter().filter(is_status_test);
+        Some(status_tests.fold(result.clone(), |value, condition| merge(condition, self.arbitrary(&value), &value)))
     }
 
     /// Returns whether this propagation computes a non-logical value, such as an integer result, rather than a
@@ -40,9 +44,9 @@ impl Propagation<'_> {
     }
 
     /// Returns the placeholder that stands for the returned value on paths where the unit fails and so returns nothing.
-    fn arbitrary(&self, like: &Formula) -> &Formula {
-        let place = || self.of.unit.unknowns.location_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
-        self.arbitrary.get_or_init(|| self.of.unit.unknowns.value("", place(), like.type_(), like.rank()))
+    fn arbitrary(&self, prototype: &Formula) -> &Formula {
+        let location = || self.of.unit.unknowns.location_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
+        self.arbitrary.get_or_init(|| self.of.unit.unknowns.value("", location(), prototype.type_(), prototype.rank()))
     }
 
     /// Returns whether a value is the placeholder for a failing path.
@@ -52,22 +56,22 @@ impl Propagation<'_> {
 
     /// Removes the placeholders for failing paths from a returned value. The value becomes unknown if a placeholder
     /// remains.
-    pub(super) fn results(&self, need: Precondition) -> Precondition {
-        let Some(arbitrary) = self.arbitrary.get() else { return need };
-        let made = self.without_arbitrary(&need?);
-        let is_left = made.any_node(&mut |node| node == arbitrary);
-        Some(if is_left { self.unknown_value(FlowPosition::new(0)) } else { made })
+    pub(super) fn results(&self, precondition: Precondition) -> Precondition {
+        let Some(arbitrary) = self.arbitrary.get() else { return precondition };
+        let value = self.without_arbitrary(&precondition?);
+        let is_left = value.any_node(&mut |node| node == arbitrary);
+        Some(if is_left { self.unknown_value(FlowPosition::new(0)) } else { value })
     }
 
     fn without_arbitrary(&self, value: &Formula) -> Formula {
         let Kind::Call(name, parts) = value.kind() else { return value.clone() };
         match (&**name, parts.as_slice()) {
-            ("merge", [one, other, mask]) => {
-                let (one, other) = (self.without_arbitrary(one), self.without_arbitrary(other));
-                match (self.is_arbitrary(&one), self.is_arbitrary(&other)) {
-                    (true, _) => other,
-                    (_, true) => one,
-                    _ => merge(mask, &one, &other),
+            ("merge", [when_true, when_false, mask]) => {
+                let (when_true, when_false) = (self.without_arbitrary(when_true), self.without_arbitrary(when_false));
+                match (self.is_arbitrary(&when_true), self.is_arbitrary(&when_false)) {
+                    (true, _) => when_false,
+                    (_, true) => when_true,
+                    _ => merge(mask, &when_true, &when_false),
                 }
             }
             _ => value.clone(),
@@ -98,8 +102,8 @@ pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formu
     }
     match value.kind() {
         Kind::Call(name, arguments) if &**name == "merge" => match arguments.as_slice() {
-            [one, other, mask] if !mask.has_unknown() => {
-                merge(mask, &known_choices(one, unknown), &known_choices(other, unknown))
+            [when_true, when_false, mask] if !mask.has_unknown() => {
+                merge(mask, &known_choices(when_true, unknown), &known_choices(when_false, unknown))
             }
             _ => unknown(value),
         },

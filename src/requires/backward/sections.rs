@@ -11,9 +11,9 @@ pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> 
     if counter.step.as_integer() != Some(1) {
         return None;
     }
-    let made = section(counter, body)?;
-    let is_left = made.any_node(&mut |node| *node.kind() == Kind::Bound(counter.number));
-    (made.rank() > 0 && !is_left).then_some(made)
+    let result = section(counter, body)?;
+    let is_left = result.any_node(&mut |node| *node.kind() == Kind::Bound(counter.number));
+    (result.rank() > 0 && !is_left).then_some(result)
 }
 
 /// Rewrites an elementwise expression in terms of sections. Returns `None` if it is not elementwise.
@@ -22,7 +22,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     if !formula.any_node(&mut |node| *node == bound) {
         return (formula.rank() == 0).then(|| formula.clone());
     }
-    let go = |part: &Formula| section(counter, part);
+    let recurse = |part: &Formula| section(counter, part);
     match formula.kind() {
         Kind::Element(array, subscripts) => {
             let is_moving = |subscript: &&FormulaSubscript| {
@@ -30,28 +30,34 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
                 subscript.each_part(&mut |part| moves = moves || part.any_node(&mut |node| *node == bound));
                 moves
             };
-            let moving: Vec<usize> =
-                subscripts.iter().enumerate().filter(|(_, one)| is_moving(one)).map(|(at, _)| at).collect();
-            let [at] = moving.as_slice() else { return None };
+            let varying_dimensions: Vec<usize> = subscripts
+                .iter()
+                .enumerate()
+                .filter(|(_, subscript)| is_moving(subscript))
+                .map(|(dimension, _)| dimension)
+                .collect();
+            let [dimension] = varying_dimensions.as_slice() else { return None };
             if array.any_node(&mut |node| *node == bound) {
                 return None;
             }
-            let FormulaSubscript::Index(index) = &subscripts[*at] else { return None };
-            let mut made = subscripts.clone();
-            made[*at] = triplet(counter, &bound, array, *at, index)?;
-            Some(element(array.clone(), made))
+            let FormulaSubscript::Index(index) = &subscripts[*dimension] else { return None };
+            let mut new_subscripts = subscripts.clone();
+            new_subscripts[*dimension] = triplet(counter, &bound, array, *dimension, index)?;
+            Some(element(array.clone(), new_subscripts))
         }
-        Kind::Component(object, member) => Some(super::build::component(go(object)?, member.clone())),
-        Kind::Compare(of, left, right) => Some(Formula::new(Kind::Compare(*of, go(left)?, go(right)?))),
-        Kind::Arithmetic(operator, left, right) => Some(arithmetic(*operator, go(left)?, go(right)?)),
-        Kind::Negative(operand) => Some(Formula::new(Kind::Negative(go(operand)?))),
-        Kind::Not(operand) => Some(Formula::new(Kind::Not(go(operand)?))),
-        Kind::All(parts) => Some(Formula::new(Kind::All(parts.iter().map(go).collect::<Option<_>>()?))),
-        Kind::Any(parts) => Some(Formula::new(Kind::Any(parts.iter().map(go).collect::<Option<_>>()?))),
+        Kind::Component(object, member) => Some(super::build::component(recurse(object)?, member.clone())),
+        Kind::Compare(relation, left, right) => {
+            Some(Formula::new(Kind::Compare(*relation, recurse(left)?, recurse(right)?)))
+        }
+        Kind::Arithmetic(operator, left, right) => Some(arithmetic(*operator, recurse(left)?, recurse(right)?)),
+        Kind::Negative(operand) => Some(Formula::new(Kind::Negative(recurse(operand)?))),
+        Kind::Not(operand) => Some(Formula::new(Kind::Not(recurse(operand)?))),
+        Kind::All(parts) => Some(Formula::new(Kind::All(parts.iter().map(recurse).collect::<Option<_>>()?))),
+        Kind::Any(parts) => Some(Formula::new(Kind::Any(parts.iter().map(recurse).collect::<Option<_>>()?))),
         // `all(table(i, :) <= 100.0)` for all `i`.
         Kind::Call(name, arguments) => match (&**name, arguments.as_slice()) {
             ("all", [mask]) => section_of_mask(counter, mask),
-            ("abs", [operand]) => Some(super::build::call(name, vec![go(operand)?])),
+            ("abs", [operand]) => Some(super::build::call(name, vec![recurse(operand)?])),
             _ => None,
         },
         Kind::ForAll(inner, body) => {
@@ -75,18 +81,19 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
 /// Replaces the counter in an array comparison with a section: `a(i,:) > 0` for all `i` becomes `a(1:n,:) > 0`.
 fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::Bound(counter.number));
-    let Kind::Compare(of, left, right) = mask.kind() else { return None };
+    let Kind::Compare(relation, left, right) = mask.kind() else { return None };
     if right.rank() != 0 || right.any_node(&mut |node| *node == bound) {
         return None;
     }
     let Kind::Element(array, subscripts) = left.kind() else { return None };
-    let moving = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Index(index) if *index == bound);
-    let at = subscripts.iter().position(moving)?;
-    let mut made = subscripts.clone();
-    made[at] = triplet(counter, &bound, array, at, &bound)?;
-    let left = element(array.clone(), made);
+    let is_counter =
+        |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Index(index) if *index == bound);
+    let dimension = subscripts.iter().position(is_counter)?;
+    let mut new_subscripts = subscripts.clone();
+    new_subscripts[dimension] = triplet(counter, &bound, array, dimension, &bound)?;
+    let left = element(array.clone(), new_subscripts);
     let is_left = left.any_node(&mut |node| *node == bound);
-    (!is_left).then(|| Formula::new(Kind::Compare(*of, left, right.clone())))
+    (!is_left).then(|| Formula::new(Kind::Compare(*relation, left, right.clone())))
 }
 
 /// Returns the triplet that covers all values of a subscript, if the subscript changes by 1 in each iteration.
@@ -94,7 +101,7 @@ fn triplet(
     counter: &QuantifiedRange,
     bound: &Formula,
     array: &Formula,
-    at: usize,
+    dimension_index: usize,
     index: &Formula,
 ) -> Option<FormulaSubscript> {
     let sum = Linear::new(index)?;
@@ -103,16 +110,18 @@ fn triplet(
     }
     let end = |value: &Formula| {
         let distance = arithmetic(FormulaOperator::Subtract, index.clone(), bound.clone());
-        let made = arithmetic(FormulaOperator::Add, value.clone(), distance);
-        Linear::new(&made).map_or(made, |sum| sum.formula())
+        let end_value = arithmetic(FormulaOperator::Add, value.clone(), distance);
+        Linear::new(&end_value).map_or(end_value, |sum| sum.formula())
     };
     let (first, last) = (end(&counter.first), end(&counter.last));
     let is_extent = |formula: &Formula| {
         let Kind::Call(name, arguments) = formula.kind() else { return false };
         &**name == "size"
             && match arguments.as_slice() {
-                [of] => of == array && array.rank() == 1,
-                [of, dimension] => of == array && dimension.as_integer() == i64::try_from(at + 1).ok(),
+                [argument] => argument == array && array.rank() == 1,
+                [argument, dimension] => {
+                    argument == array && dimension.as_integer() == i64::try_from(dimension_index + 1).ok()
+                }
                 _ => false,
             }
     };

@@ -25,7 +25,7 @@ const MAX_CALL_DEPTH: usize = 32;
 
 /// Returns the failure points of a unit.
 pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
-    let mut found = Failures::default();
+    let mut failures = Failures::default();
     let mut texts: Vec<Failure> = Vec::new();
     for position in unit.flow.statements.indices() {
         let id = unit.flow.statements[position];
@@ -34,18 +34,18 @@ pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Fai
             Some(action) if matches!(statement.kind, StatementKind::If { .. }) => (action, true),
             _ => (statement, false),
         };
-        let at = FailingStatement { unit, options, position, id, is_in_action };
-        at.functions(&mut found);
-        at.action(action, &mut found, &mut texts);
+        let site = FailingStatement { unit, options, position, id, is_in_action };
+        site.functions(&mut failures);
+        site.action(action, &mut failures, &mut texts);
     }
     for failure in texts {
-        if options.stop_text || failure.is_in_action || is_governed(unit, &found, failure.position) {
-            found.add(failure);
+        if options.stop_text || failure.is_in_action || is_governed(unit, &failures, failure.position) {
+            failures.add(failure);
         }
     }
-    found.all.sort_by_key(|failure| failure.position);
-    found.ends = normal_ends(unit, &found);
-    found
+    failures.all.sort_by_key(|failure| failure.position);
+    failures.ends = normal_ends(unit, &failures);
+    failures
 }
 
 /// Returns whether a STOP is conditional, or is in a subprogram that only reports and stops.
@@ -56,14 +56,14 @@ fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosit
     let control = &unit.flow.control;
     let stop = control.block_of[position];
     let backward = BackwardAnalysis::new(unit, failures);
-    let mut met = vec![false; control.blocks.len()];
+    let mut visited_blocks = vec![false; control.blocks.len()];
     let mut pending = vec![camfort_semantics::flow::BlockId::new(0)];
     while let Some(block) = pending.pop() {
         let end = if block == stop { position } else { control.blocks[block].last + 1 };
         if backward.may_leave_in_action(block, end) {
             return true;
         }
-        let is_passed = std::mem::replace(&mut met[block.index()], true);
+        let is_passed = std::mem::replace(&mut visited_blocks[block.index()], true);
         if is_passed || block == stop || !backward.may_pass(control.blocks[block].last) {
             continue;
         }
@@ -79,7 +79,7 @@ fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosit
 /// Returns whether a subprogram contains only output and STOP statements.
 fn reports_only(unit: &BackwardUnit<'_>) -> bool {
     let is_subprogram = matches!(unit.tree.units[unit.flow.unit].kind, UnitKind::Subroutine | UnitKind::Function);
-    let is_plain = |id: &StatementId| {
+    let is_reporting = |id: &StatementId| {
         let kind = &unit.tree.statements[*id].kind;
         match kind {
             StatementKind::InputOutput(transfer) => !transfer.operation.is_input(),
@@ -103,7 +103,7 @@ fn reports_only(unit: &BackwardUnit<'_>) -> bool {
             | declarative!() => unit.tree.construct_of[*id].is_none(),
         }
     };
-    is_subprogram && unit.flow.statements.iter().all(is_plain)
+    is_subprogram && unit.flow.statements.iter().all(is_reporting)
 }
 
 /// A statement that may fail.
@@ -116,72 +116,74 @@ struct FailingStatement<'u> {
 }
 
 impl FailingStatement<'_> {
-    fn failure(&self, condition: Formula, at: SourceLocation, message: Option<String>) -> Failure {
+    fn failure(&self, condition: Formula, location: SourceLocation, message: Option<String>) -> Failure {
         let (position, is_in_action) = (self.position, self.is_in_action);
-        Failure { position, is_in_action, condition, at, message, via: Vec::new(), is_one_of_several: false }
+        Failure { position, is_in_action, condition, at: location, message, via: Vec::new(), is_one_of_several: false }
     }
 
-    fn action(&self, statement: &Statement, found: &mut Failures, texts: &mut Vec<Failure>) {
-        let place = || self.unit.unknowns.location(statement.span);
+    fn action(&self, statement: &Statement, failures: &mut Failures, texts: &mut Vec<Failure>) {
+        let location = || self.unit.unknowns.location(statement.span);
         if let StatementKind::Call { procedure } = &statement.kind {
-            return self.call(procedure, place(), found);
+            return self.call(procedure, location(), failures);
         }
         let StatementKind::Stop { error, code, .. } = &statement.kind else { return };
         let code = code.as_ref().map(|code| self.unit.lowering.expression(self.id, code));
-        let certain = self.failure(build::logical(false), place(), code.as_ref().and_then(text_of));
+        let certain_failure = self.failure(build::logical(false), location(), code.as_ref().and_then(text_of));
         match code.as_ref().map(Formula::type_) {
-            _ if *error => found.add(certain),
-            Some(Type::Integer(_)) => self.unless_zero(code, certain.at, found),
-            Some(_) => texts.push(certain),
+            _ if *error => failures.add(certain_failure),
+            Some(Type::Integer(_)) => self.unless_zero(code, certain_failure.at, failures),
+            Some(_) => texts.push(certain_failure),
             None => {
                 let report = StopReport::new(self.unit.tree, self.unit.flow.statements.as_raw_slice(), self.id);
                 if report.is_failure() {
-                    found.add(Failure { message: Some(report.message), ..certain });
+                    failures.add(Failure { message: Some(report.message), ..certain_failure });
                 }
             }
         }
     }
 
     /// Records a failure that happens unless the exit code is 0.
-    fn unless_zero(&self, code: Option<Formula>, place: SourceLocation, found: &mut Failures) {
+    fn unless_zero(&self, code: Option<Formula>, location: SourceLocation, failures: &mut Failures) {
         let Some(code) = code else { return };
         let condition = build::compare(RelationalOperator::Equal, code, build::integer(0));
         if !condition.is_logical(true) {
-            found.add(self.failure(condition, place, None));
+            failures.add(self.failure(condition, location, None));
         }
     }
 
-    fn call(&self, procedure: &Reference, place: SourceLocation, found: &mut Failures) {
+    fn call(&self, procedure: &Reference, location: SourceLocation, failures: &mut Failures) {
         let unit = self.unit;
         let Some(part) = procedure.parts.last() else { return };
         let name = unit.tree.names.text(part.name.name);
         let message = || self.texts(procedure);
         if let Some(fatal) = self.options.fatal_procedure(name) {
             if let Some(condition) = self.of_fatal(fatal, procedure) {
-                found.add(self.failure(condition, place, message()));
+                failures.add(self.failure(condition, location, message()));
             }
             return;
         }
         if let Some(callee) = unit.changes.subroutine(self.id)
-            && let Some(known) = callee.procedure.as_ref().filter(|known| !known.is_one_of_several)
+            && let Some(contract) = callee.procedure.as_ref().filter(|contract| !contract.is_one_of_several)
         {
-            if known.always_fails {
-                found.add(self.failure(build::logical(false), place, message()));
+            if contract.always_fails {
+                failures.add(self.failure(build::logical(false), location, message()));
             } else {
-                self.needed(callee, &place, &mut found.too_deep).into_iter().for_each(|failure| found.add(failure));
+                self.needed(callee, &location, &mut failures.too_deep)
+                    .into_iter()
+                    .for_each(|failure| failures.add(failure));
             }
             return;
         }
         match Termination::from_call(unit.tree, unit.resolved, self.id) {
-            Some(Termination::Abort) => found.add(self.failure(build::logical(false), place, None)),
+            Some(Termination::Abort) => failures.add(self.failure(build::logical(false), location, None)),
             Some(Termination::Exit) => {
                 let code = procedure.arguments().find_map(|argument| argument.expression());
-                self.unless_zero(code.map(|code| unit.lowering.expression(self.id, code)), place, found);
+                self.unless_zero(code.map(|code| unit.lowering.expression(self.id, code)), location, failures);
             }
             Some(Termination::LibraryAbort | Termination::ReplaceableHandler) => {
                 let is_one_of_several = unit.callees.has_namesakes(name);
-                let failure = self.failure(build::logical(false), place, message());
-                found.add(Failure { is_one_of_several, ..failure });
+                let failure = self.failure(build::logical(false), location, message());
+                failures.add(Failure { is_one_of_several, ..failure });
             }
             None => {}
         }
@@ -198,11 +200,12 @@ impl FailingStatement<'_> {
     /// Returns the condition under which a call does not fail, given that the configuration lists its procedure as
     /// fatal.
     fn of_fatal(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
-        let Some(only) = &fatal.only_if else { return Some(build::logical(false)) };
+        let Some(fatal_argument) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
         let dummies = unit.changes.subroutine(self.id).and_then(|callee| callee.procedure.as_ref());
-        let position = dummies.and_then(|known| known.dummies.iter().position(|dummy| dummy.name == only.argument));
-        let (actual, value) = only.comparison(&unit.tree.names, procedure, position)?;
+        let position = dummies
+            .and_then(|contract| contract.dummies.iter().position(|dummy| dummy.name == fatal_argument.argument));
+        let (actual, value) = fatal_argument.comparison(&unit.tree.names, procedure, position)?;
         let actual = unit.lowering.expression(self.id, actual);
         let value = match value {
             FatalValue::Integer(value) => build::integer(value),
@@ -214,14 +217,19 @@ impl FailingStatement<'_> {
 
     /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if any failures are
     /// omitted.
-    fn needed(&self, callee: &Callee<'_>, place: &SourceLocation, too_deep: &mut Vec<SourceLocation>) -> Vec<Failure> {
+    fn needed(
+        &self,
+        callee: &Callee<'_>,
+        location: &SourceLocation,
+        too_deep: &mut Vec<SourceLocation>,
+    ) -> Vec<Failure> {
         let Some(procedure) = &callee.procedure else { return Vec::new() };
         let is_near = |requirement: &&Requirement| requirement.via.len() < MAX_CALL_DEPTH;
         if procedure.undecided.iter().any(|undecided| undecided.reason == GivenUp::TooDeep)
             || procedure.requirements.iter().any(|requirement| !is_near(&requirement))
         {
             limits::report!(MAX_CALL_DEPTH);
-            too_deep.push(place.clone());
+            too_deep.push(location.clone());
         }
         let binding = (!procedure.requirements.is_empty()).then(|| self.unit.lowering.arguments_of(callee));
         let Some(binding) = binding.flatten() else { return Vec::new() };
@@ -237,7 +245,7 @@ impl FailingStatement<'_> {
             condition: binding.formula(&requirement.condition),
             at: requirement.at.clone(),
             message: requirement.message.clone().or_else(texts),
-            via: std::iter::once(place.clone()).chain(requirement.via.iter().cloned()).collect(),
+            via: std::iter::once(location.clone()).chain(requirement.via.iter().cloned()).collect(),
             is_one_of_several: requirement.is_one_of_several,
         });
         let is_relevant =
@@ -247,29 +255,29 @@ impl FailingStatement<'_> {
 
     /// Adds the failures that may occur in this statement's function references, defined operations and defined
     /// assignment.
-    fn functions(&self, found: &mut Failures) {
+    fn functions(&self, failures: &mut Failures) {
         let unit = self.unit;
         let kind = &unit.tree.statements[self.id].kind;
         let in_condition = if let StatementKind::If { condition, .. } = kind { Some(condition.span) } else { None };
         let operations = unit.callees.operations(self.id);
         for callee in unit.changes.functions(self.id).chain(&operations) {
             let span = callee.site.span;
-            let place = unit.unknowns.location_of(self.id);
+            let location = unit.unknowns.location_of(self.id);
             let is_in_action = self.is_in_action && !in_condition.is_some_and(|condition| condition.encloses(span));
-            let is_sure = is_evaluated(kind, span);
+            let is_always_evaluated = is_evaluated(kind, span);
             let site = FailingStatement { is_in_action, ..*self };
-            let always = callee.procedure.as_ref().is_some_and(|procedure| procedure.always_fails);
-            let mut needed = if always {
-                vec![site.failure(build::logical(false), place, None)]
+            let always_fails = callee.procedure.as_ref().is_some_and(|procedure| procedure.always_fails);
+            let mut callee_failures = if always_fails {
+                vec![site.failure(build::logical(false), location, None)]
             } else {
-                site.needed(callee, &place, &mut found.too_deep)
+                site.needed(callee, &location, &mut failures.too_deep)
             };
-            for failure in &mut needed {
-                if !is_sure {
+            for failure in &mut callee_failures {
+                if !is_always_evaluated {
                     failure.condition = any([unit.unknowns.truth(self.id), failure.condition.clone()]);
                 }
             }
-            needed.into_iter().for_each(|failure| found.add(failure));
+            callee_failures.into_iter().for_each(|failure| failures.add(failure));
         }
     }
 }
@@ -292,18 +300,18 @@ fn is_evaluated(kind: &StatementKind, span: camfort_source::Span) -> bool {
     ) {
         return false;
     }
-    let mut is_sure = true;
+    let mut is_always_evaluated = true;
     let names = camfort_syntax::NameTable::default();
     camfort_syntax::visit::walk_expressions(&names, kind, &mut |expression| {
         camfort_syntax::visit::walk_subexpressions(expression, &mut |inner| {
             if let ExpressionKind::Binary(operations) = &inner.kind {
-                is_sure &= !operations.rest.iter().any(|(operator, operand)| {
+                is_always_evaluated &= !operations.rest.iter().any(|(operator, operand)| {
                     matches!(operator, BinaryOperator::And | BinaryOperator::Or) && operand.span.encloses(span)
                 });
             } else if matches!(inner.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..)) {
-                is_sure &= !inner.span.encloses(span);
+                is_always_evaluated &= !inner.span.encloses(span);
             }
         });
     });
-    is_sure
+    is_always_evaluated
 }

@@ -12,7 +12,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
     if let Some(changed) = change(formula) {
         return changed;
     }
-    let mut go = |part: &Formula| substitute(part, change);
+    let mut recurse = |part: &Formula| substitute(part, change);
     match formula.kind() {
         Kind::Integer(_)
         | Kind::Real(_)
@@ -22,71 +22,81 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         | Kind::Unknown(_)
         | Kind::Bound(_) => formula.clone(),
         Kind::Input(input) => {
-            let before = go(&input.before);
+            let before = recurse(&input.before);
             Formula::new(Kind::Input(Arc::new(NamelistInput { before, ..(**input).clone() })))
         }
         Kind::Component(object, member) => {
-            unless_same(formula, object, go(object), |object| component(object, member.clone()))
+            unless_same(formula, object, recurse(object), |object| component(object, member.clone()))
         }
         Kind::Element(array, subscripts) => {
-            let mut is_same = true;
-            let mut go = |part: &Formula| {
-                let made = go(part);
-                is_same &= made.is_same(part);
-                made
+            let mut is_unchanged = true;
+            let mut recurse = |part: &Formula| {
+                let new_part = recurse(part);
+                is_unchanged &= new_part.is_same(part);
+                new_part
             };
-            let (array, subscripts) = (go(array), subscripts.iter().map(|subscript| subscript.map(&mut go)).collect());
-            if is_same { formula.clone() } else { element(array, subscripts) }
+            let (array, subscripts) =
+                (recurse(array), subscripts.iter().map(|subscript| subscript.map(&mut recurse)).collect());
+            if is_unchanged { formula.clone() } else { element(array, subscripts) }
         }
         Kind::Substring(text, first, last) => {
-            let text = go(text);
-            let (first, last) = (first.as_ref().map(&mut go), last.as_ref().map(&mut go));
+            let text = recurse(text);
+            let (first, last) = (first.as_ref().map(&mut recurse), last.as_ref().map(&mut recurse));
             Formula::new(Kind::Substring(text, first, last))
         }
-        Kind::Array(parts) => Formula::new(Kind::Array(parts.iter().map(go).collect())),
+        Kind::Array(parts) => Formula::new(Kind::Array(parts.iter().map(recurse).collect())),
         Kind::Call(name, arguments) => {
-            let made: Vec<Formula> = arguments.iter().map(go).collect();
-            match (&**name, made.as_slice()) {
-                _ if are_same(&made, arguments) => formula.clone(),
-                ("merge", [one, other, mask]) => merge(mask, one, other),
-                _ => call(name, made),
+            let new_arguments: Vec<Formula> = arguments.iter().map(recurse).collect();
+            match (&**name, new_arguments.as_slice()) {
+                _ if are_same(&new_arguments, arguments) => formula.clone(),
+                ("merge", [when_true, when_false, mask]) => merge(mask, when_true, when_false),
+                _ => call(name, new_arguments),
             }
         }
         Kind::Arithmetic(operator, left, right) => {
-            let (one, other) = (go(left), go(right));
-            if one.is_same(left) && other.is_same(right) { formula.clone() } else { arithmetic(*operator, one, other) }
+            let (new_left, new_right) = (recurse(left), recurse(right));
+            if new_left.is_same(left) && new_right.is_same(right) {
+                formula.clone()
+            } else {
+                arithmetic(*operator, new_left, new_right)
+            }
         }
         Kind::Compare(relation, left, right) => {
-            let (one, other) = (go(left), go(right));
-            if one.is_same(left) && other.is_same(right) { formula.clone() } else { comparison(*relation, one, other) }
+            let (new_left, new_right) = (recurse(left), recurse(right));
+            if new_left.is_same(left) && new_right.is_same(right) {
+                formula.clone()
+            } else {
+                comparison(*relation, new_left, new_right)
+            }
         }
-        Kind::Equivalent(left, right) => equivalent(&go(left), &go(right)),
-        Kind::Negative(operand) => unless_same(formula, operand, go(operand), negative),
-        Kind::Not(operand) => unless_same(formula, operand, go(operand), |operand| not(&operand)),
+        Kind::Equivalent(left, right) => equivalent(&recurse(left), &recurse(right)),
+        Kind::Negative(operand) => unless_same(formula, operand, recurse(operand), negative),
+        Kind::Not(operand) => unless_same(formula, operand, recurse(operand), |operand| not(&operand)),
         Kind::All(parts) | Kind::Any(parts) => {
-            let made: Vec<Formula> = parts.iter().map(go).collect();
+            let new_parts: Vec<Formula> = parts.iter().map(recurse).collect();
             match formula.kind() {
-                _ if are_same(&made, parts) => formula.clone(),
-                Kind::All(_) => all(made),
-                _ => any(made),
+                _ if are_same(&new_parts, parts) => formula.clone(),
+                Kind::All(_) => all(new_parts),
+                _ => any(new_parts),
             }
         }
         Kind::ForAll(counter, body) => {
-            let range = [go(&counter.first), go(&counter.last), go(&counter.step)];
-            let made = go(body);
-            let is_same = made.is_same(body) && are_same(&range, [&counter.first, &counter.last, &counter.step]);
-            if is_same { formula.clone() } else { again(counter, range, made) }
+            let range = [recurse(&counter.first), recurse(&counter.last), recurse(&counter.step)];
+            let new_body = recurse(body);
+            let is_unchanged =
+                new_body.is_same(body) && are_same(&range, [&counter.first, &counter.last, &counter.step]);
+            if is_unchanged { formula.clone() } else { again(counter, range, new_body) }
         }
     }
 }
 
-/// Returns whether the substituted formulas `made` are the same nodes as the original `parts`.
-pub(super) fn are_same<'f>(made: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
-    made.iter().zip(parts).all(|(one, other)| one.is_same(other))
+/// Returns whether the substituted formulas `new_parts` are the same nodes as the original `parts`.
+pub(super) fn are_same<'f>(new_parts: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
+    new_parts.iter().zip(parts).all(|(new_part, old_part)| new_part.is_same(old_part))
 }
 
-fn unless_same(formula: &Formula, part: &Formula, made: Formula, make: impl FnOnce(Formula) -> Formula) -> Formula {
-    if made.is_same(part) { formula.clone() } else { make(made) }
+fn unless_same(formula: &Formula, part: &Formula, new_part: Formula, make: impl FnOnce(Formula) -> Formula) -> Formula {
+    if new_part.is_same(part) { formula.clone() } else { make(new_part) }
 }
 
 /// Rebuilds a quantifier with a new range and body.
@@ -108,12 +118,12 @@ impl FormulaSubscript {
     }
 }
 
-/// Replaces every occurrence of `part` in `formula` with `by`.
-pub fn replace(formula: &Formula, part: &Formula, by: &Formula) -> Formula {
-    if part == by {
+/// Replaces every occurrence of `part` in `formula` with `replacement`.
+pub fn replace(formula: &Formula, part: &Formula, replacement: &Formula) -> Formula {
+    if part == replacement {
         return formula.clone();
     }
     substitute(formula, &mut |node| {
-        if node == part { Some(by.clone()) } else { (!node.may_contain(part)).then(|| node.clone()) }
+        if node == part { Some(replacement.clone()) } else { (!node.may_contain(part)).then(|| node.clone()) }
     })
 }

@@ -86,14 +86,14 @@ pub(super) fn summarise(
     procedure.always_fails = backward.always_fails();
     procedure.only_stops = only_stops(unit, failures);
     procedure.only_reports = only_reports(unit, &procedure);
-    let mut met: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
+    let mut seen_requirements: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut preconditions: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
-    for (failure, need) in failures.all.iter().zip(needs(&backward, failures)) {
-        let (need, lost) = need.unwrap_or_else(|reason| {
+    for (failure, result) in failures.all.iter().zip(needs(&backward, failures)) {
+        let (precondition, loss_reason) = result.unwrap_or_else(|reason| {
             procedure.undecided.push(failure.undecided(reason));
             (None, None)
         });
-        let condition = need.map(|condition| {
+        let condition = precondition.map(|condition| {
             let condition = with_characters(&on_entry(unit.lowering, &condition));
             if condition.has_unknown() { without_undecisive(&condition) } else { condition }
         });
@@ -114,17 +114,17 @@ pub(super) fn summarise(
         }
         for condition in by_knowledge(condition) {
             match shown(&condition) {
-                None => procedure.undecided.push(failure.undecided(lost.unwrap_or(GivenUp::NothingKnown))),
+                None => procedure.undecided.push(failure.undecided(loss_reason.unwrap_or(GivenUp::NothingKnown))),
                 // This is the remainder of mutually exclusive paths.
-                Some(shown)
-                    if shown.is_logical(false)
-                        && let Some(reason) = lost
+                Some(visible_part)
+                    if visible_part.is_logical(false)
+                        && let Some(reason) = loss_reason
                         && condition.has_unknown() =>
                 {
                     procedure.undecided.push(failure.undecided(reason));
                 }
-                Some(shown) => {
-                    if met.insert((super::text::text(&shown), failure.at.clone())) {
+                Some(visible_part) => {
+                    if seen_requirements.insert((super::text::text(&visible_part), failure.at.clone())) {
                         procedure.requirements.push(failure.requirement(condition));
                     }
                 }
@@ -134,10 +134,11 @@ pub(super) fn summarise(
     if !failures.all.is_empty() {
         let call = |&position: &FlowPosition| unit.unknowns.location_of(unit.flow.statements[position]);
         let calls = recursive.iter().map(call);
-        let undecided = |at| Undecided { at, message: None, via: Vec::new(), reason: GivenUp::CallsItself };
+        let undecided =
+            |location| Undecided { at: location, message: None, via: Vec::new(), reason: GivenUp::CallsItself };
         procedure.undecided.extend(calls.map(undecided));
     }
-    let too_deep = |at| Undecided { at, message: None, via: Vec::new(), reason: GivenUp::TooDeep };
+    let too_deep = |location| Undecided { at: location, message: None, via: Vec::new(), reason: GivenUp::TooDeep };
     procedure.undecided.extend(failures.too_deep.iter().cloned().map(too_deep));
     set_results(unit, &backward, &mut procedure);
     procedure.ends = ends_of(unit, &backward, failures);
@@ -145,8 +146,8 @@ pub(super) fn summarise(
     // Another procedure of the name may be called, which returns.
     let rests_on_one_of_several =
         failures.all.iter().any(|failure| failure.is_one_of_several && failure.condition.is_logical(false));
-    let certain = procedure.requirements.iter().filter(|requirement| !requirement.is_one_of_several);
-    let exact: Vec<Formula> = certain
+    let certain_requirements = procedure.requirements.iter().filter(|requirement| !requirement.is_one_of_several);
+    let exact: Vec<Formula> = certain_requirements
         .map(|requirement| requirement.condition.clone())
         .filter(|condition| condition.unknown().is_none())
         .collect();
@@ -161,13 +162,13 @@ fn needs(
     backward: &BackwardAnalysis<'_>,
     failures: &Failures,
 ) -> Vec<Result<(Precondition, Option<GivenUp>), GivenUp>> {
-    let mut found = vec![Err(GivenUp::TooLarge); failures.all.len()];
-    let mut order: Vec<usize> = (0..found.len()).collect();
-    order.sort_by_key(|&at| (failures.all[at].condition.has_unknown(), failures.all[at].via.len()));
-    for at in order {
-        found[at] = backward.on_entry_in_part(&Goal::avoiding(&failures.all[at]));
+    let mut results = vec![Err(GivenUp::TooLarge); failures.all.len()];
+    let mut order: Vec<usize> = (0..results.len()).collect();
+    order.sort_by_key(|&index| (failures.all[index].condition.has_unknown(), failures.all[index].via.len()));
+    for index in order {
+        results[index] = backward.on_entry_in_part(&Goal::avoiding(&failures.all[index]));
     }
-    found
+    results
 }
 
 /// Removes the unknown path conditions from a condition before it is shown to the user. Returns `None` if nothing
@@ -177,12 +178,13 @@ fn shown(condition: &Formula) -> Option<Formula> {
         return Some(condition.clone());
     }
     let parts = |parts: &[Formula]| parts.iter().filter_map(shown).collect::<Vec<_>>();
-    let some = |parts: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| (!parts.is_empty()).then(|| connect(parts));
+    let connect_if_any =
+        |parts: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| (!parts.is_empty()).then(|| connect(parts));
     match condition.kind() {
         Kind::Unknown(unknown) if unknown.shown.is_empty() => None,
         Kind::Not(inner) => shown(inner).map(|inner| not(&inner)),
-        Kind::All(inner) => some(parts(inner), all),
-        Kind::Any(inner) => some(parts(inner), any),
+        Kind::All(inner) => connect_if_any(parts(inner), all),
+        Kind::Any(inner) => connect_if_any(parts(inner), any),
         _ => Some(condition.clone()),
     }
 }
@@ -197,8 +199,8 @@ impl Requirement {
 /// Splits a condition into a fully known part and a part that contains unknown values, if it has both.
 fn by_knowledge(condition: Formula) -> Vec<Formula> {
     let Kind::All(parts) = condition.kind() else { return vec![condition] };
-    let (in_part, whole): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(Formula::has_unknown);
-    if in_part.is_empty() || whole.is_empty() { vec![condition] } else { vec![all(whole), all(in_part)] }
+    let (in_part, known_parts): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(Formula::has_unknown);
+    if in_part.is_empty() || known_parts.is_empty() { vec![condition] } else { vec![all(known_parts), all(in_part)] }
 }
 
 /// Returns the calls whose requirements are certainly violated whenever they are reached. `preconditions` has the
@@ -210,44 +212,49 @@ fn failing_calls(
     preconditions: &[Option<Formula>],
     decider: &Decider,
 ) -> Vec<FailingCall> {
-    let mut found = Vec::new();
+    let mut calls = Vec::new();
     let mut start = 0;
-    for group in failures.all.chunk_by(|one, other| {
-        one.position == other.position && one.is_in_action == other.is_in_action && one.via.first() == other.via.first()
+    for group in failures.all.chunk_by(|left, right| {
+        left.position == right.position
+            && left.is_in_action == right.is_in_action
+            && left.via.first() == right.via.first()
     }) {
-        let needed = &preconditions[start..start + group.len()];
+        let group_preconditions = &preconditions[start..start + group.len()];
         start += group.len();
         let first = &group[0];
-        let is_certain = |need: &&Formula| need.unknown().is_none() && !need.is_logical(true);
-        let certain = needed.iter().zip(group).filter(|(_, failure)| !failure.is_one_of_several);
-        let needed = all(certain.filter_map(|(need, _)| need.as_ref()).filter(is_certain).cloned());
-        if first.via.is_empty() || needed.is_logical(true) {
+        let is_certain = |precondition: &&Formula| precondition.unknown().is_none() && !precondition.is_logical(true);
+        let certain_failures = group_preconditions.iter().zip(group).filter(|(_, failure)| !failure.is_one_of_several);
+        let precondition =
+            all(certain_failures.filter_map(|(precondition, _)| precondition.as_ref()).filter(is_certain).cloned());
+        if first.via.is_empty() || precondition.is_logical(true) {
             continue;
         }
-        let never = Goal::condition(first.position, first.is_in_action, build::logical(false));
-        let Some(Some(unreached)) = backward.on_entry(&never.on_all_paths()) else { continue };
+        let unreachability_goal = Goal::condition(first.position, first.is_in_action, build::logical(false));
+        let Some(Some(unreached)) = backward.on_entry(&unreachability_goal.on_all_paths()) else { continue };
         let unreached = on_entry(unit.lowering, &unreached);
-        let reached = not(&unreached);
+        let path_condition = not(&unreached);
         if unreached.unknown().is_none()
-            && decider.is_possible(&reached)
-            && decider.is_impossible(&all([needed, reached.clone()]))
+            && decider.is_possible(&path_condition)
+            && decider.is_impossible(&all([precondition, path_condition.clone()]))
         {
             let requirements = group.iter().map(|failure| failure.requirement(failure.condition.clone())).collect();
             let statement = unit.flow.statements[first.position];
             let callee = unit.changes.subroutine(statement).and_then(|callee| callee.procedure.as_deref());
-            found.push(FailingCall {
+            calls.push(FailingCall {
                 statement,
                 callee: callee.map(|callee| callee.name.to_string()),
-                is_conditional: !reached.is_logical(true),
+                is_conditional: !path_condition.is_logical(true),
                 is_report: callee.is_some_and(|callee| callee.only_reports),
                 has_message: callee.is_some_and(takes_message),
-                is_unavoidable: callee
-                    .is_some_and(|it| it.only_stops || it.requirements.iter().any(|it| it.condition.is_logical(false))),
+                is_unavoidable: callee.is_some_and(|callee| {
+                    callee.only_stops
+                        || callee.requirements.iter().any(|requirement| requirement.condition.is_logical(false))
+                }),
                 requirements,
             });
         }
     }
-    found
+    calls
 }
 
 /// Returns the condition under which a unit ends the program normally.
@@ -278,32 +285,32 @@ fn set_results(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedu
         return;
     }
     let Some(&first) = unit.flow.statements.first() else { return };
-    let at_return = |value: &Formula| {
-        let made = backward.on_entry(&Goal::value(value.clone())).flatten()?;
+    let value_at_return = |value: &Formula| {
+        let returned_value = backward.on_entry(&Goal::value(value.clone())).flatten()?;
         let unknown = unit.unknowns.instead_of(value, first);
-        let made = known_choices(&on_entry(unit.lowering, &made), &|_| unknown.clone());
-        (made.unknown().is_none() || is_known_in_part(&made))
-            .then_some(made)
-            .filter(|made| !limits::exceeds!(made.size(), MAX_VALUE))
+        let returned_value = known_choices(&on_entry(unit.lowering, &returned_value), &|_| unknown.clone());
+        (returned_value.unknown().is_none() || is_known_in_part(&returned_value))
+            .then_some(returned_value)
+            .filter(|returned_value| !limits::exceeds!(returned_value.size(), MAX_VALUE))
     };
     if let Some(result) = result_of(unit) {
-        procedure.result = at_return(&result);
+        procedure.result = value_at_return(&result);
     }
     let mut values: BTreeMap<Formula, Formula> = BTreeMap::new();
     for value in results(unit, procedure).into_iter().take(MAX_VALUES) {
-        if let Some(made) = at_return(&value) {
-            values.insert(value, made);
+        if let Some(returned_value) = value_at_return(&value) {
+            values.insert(value, returned_value);
         }
     }
     procedure.values = values;
 }
 
 fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
-    let of = unit.tree.subprogram(unit.flow.unit)?;
+    let subprogram = unit.tree.subprogram(unit.flow.unit)?;
     if unit.tree.units[unit.flow.unit].kind != UnitKind::Function {
         return None;
     }
-    let name = of.suffix.result.unwrap_or(of.name);
+    let name = subprogram.suffix.result.unwrap_or(subprogram.name);
     let symbol = unit.resolved.symbol_at(*unit.flow.statements.last()?, name.name)?;
     let result = unit.variables.value(symbol);
     (result.rank() == 0 && result.type_() != Type::Other).then_some(result)
@@ -311,13 +318,15 @@ fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
 
 /// Returns the scalar variables and components that a procedure may change and whose values its callers can see.
 fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
-    let mut found: BTreeSet<Formula> = BTreeSet::new();
-    let is_given = |root: &VariableRoot| match root {
-        VariableRoot::Dummy(at) => procedure.dummies.get(*at as usize).is_some_and(|dummy| dummy.is_changed),
+    let mut outputs: BTreeSet<Formula> = BTreeSet::new();
+    let is_output = |root: &VariableRoot| match root {
+        VariableRoot::Dummy(position) => {
+            procedure.dummies.get(*position as usize).is_some_and(|dummy| dummy.is_changed)
+        }
         VariableRoot::Global(_) | VariableRoot::Host(..) => procedure.changes.contains(root),
         VariableRoot::Local(_) => false,
     };
-    let mut met: FxHashSet<SymbolId> = FxHashSet::default();
+    let mut seen_symbols: FxHashSet<SymbolId> = FxHashSet::default();
     for &id in &unit.flow.statements {
         camfort_syntax::visit::walk_references(
             &unit.tree.names,
@@ -325,20 +334,20 @@ fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formul
             &mut |reference, _| {
                 let has_lists = reference.parts.iter().any(|part| !part.lists.is_empty());
                 let mut is_new = || match reference.as_name().and_then(|name| unit.resolved.symbol_at(id, name.name)) {
-                    Some(symbol) => met.insert(symbol),
+                    Some(symbol) => seen_symbols.insert(symbol),
                     None => true,
                 };
                 if has_lists || !is_new() {
                     return;
                 }
                 let Some(value) = unit.lowering.reference(id, reference) else { return };
-                let is_plain = value.rank() == 0 && value.type_() != Type::Other;
+                let is_intrinsic_scalar = value.rank() == 0 && value.type_() != Type::Other;
                 let is_named_constant = matches!(value.kind(), Kind::Value(variable)
                 if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
                     matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
                 }));
-                if is_plain && !is_named_constant && base(&value).is_some_and(|root| is_given(&root)) {
-                    found.insert(value);
+                if is_intrinsic_scalar && !is_named_constant && base(&value).is_some_and(|root| is_output(&root)) {
+                    outputs.insert(value);
                 }
             },
         );
@@ -348,8 +357,8 @@ fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formul
         let StatementKind::InputOutput(transfer) = &unit.tree.statements[id].kind else { continue };
         if let Some(group) = camfort_semantics::procedures::namelist_read(unit.tree, unit.resolved, id, transfer) {
             let variables = unit.variables.in_namelist(id, group).into_iter();
-            found.extend(variables.filter(|value| base(value).is_some_and(|root| is_given(&root))));
+            outputs.extend(variables.filter(|value| base(value).is_some_and(|root| is_output(&root))));
         }
     }
-    found.into_iter().collect()
+    outputs.into_iter().collect()
 }

@@ -19,12 +19,12 @@ fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) ->
     let view = project.view(Path::new("test.f90"), source);
     assert_eq!(view.not_understood(), []);
     let program = ProgramModel::new(&mut Collector::with_view(&view));
-    let known = FileSummaries::default();
+    let cache = FileSummaries::default();
     let summarise = |_: &FileView<'_>, _: &SummaryLookup<'_, PreconditionSummary>| PreconditionSummary::default();
-    let others = SummaryLookup::new(&project, &known, &summarise, None);
+    let summaries = SummaryLookup::new(&project, &cache, &summarise, None);
     let options =
         Options { failures: FailureOptions::default(), solver: DecisionProcedure::default(), answers: Arc::default() };
-    let file = FileConditions::new(&view, &program, &others, &options, None);
+    let file = FileConditions::new(&view, &program, &summaries, &options, None);
     let tree = view.tree();
     let is_p = |&unit: &UnitId| tree.unit_name(unit).is_some_and(|name| tree.names.text(name) == "p");
     inspect(&file, tree.units.indices().find(is_p).expect("the source has a procedure p"))
@@ -66,7 +66,7 @@ fn requirements_in(source: &str) -> Vec<String> {
     contract(source)
         .requirements
         .iter()
-        .map(|it| format!("{}{}", approximate(&it.condition), text(&it.shown())))
+        .map(|requirement| format!("{}{}", approximate(&requirement.condition), text(&requirement.shown())))
         .collect()
 }
 
@@ -125,10 +125,11 @@ fn a_check_in_a_counted_loop_holds_for_all_iterations() {
 
 #[test]
 fn a_counted_loop_adds_its_increments() {
-    let counted = |step: &str| requirements(&format!("k = m\ndo i = 1, 5\n{step}\nend do\nif (k > 20) error stop"));
-    assert_eq!(counted("k = k + 2"), ["m <= 10"]);
-    assert_eq!(counted("if (flag) then\nk = k + 2\nend if"), ["approx. k <= 20"]);
-    assert_eq!(counted("do n = 1, 2\nk = k + 2\nend do"), ["approx. k <= 20"]);
+    let requirements_with =
+        |step: &str| requirements(&format!("k = m\ndo i = 1, 5\n{step}\nend do\nif (k > 20) error stop"));
+    assert_eq!(requirements_with("k = k + 2"), ["m <= 10"]);
+    assert_eq!(requirements_with("if (flag) then\nk = k + 2\nend if"), ["approx. k <= 20"]);
+    assert_eq!(requirements_with("do n = 1, 2\nk = k + 2\nend do"), ["approx. k <= 20"]);
 }
 
 #[test]
@@ -141,14 +142,16 @@ fn a_go_to_loop_keeps_only_the_variables_that_it_does_not_change() {
 #[test]
 fn a_jump_into_a_loop_leaves_the_condition_undecided() {
     let body = "if (flag) go to 2\n1 m = m + 1\n2 if (n < m) error stop\nif (m < 9) go to 1";
-    let reasons: Vec<GivenUp> = contract(&subroutine(body)).undecided.iter().map(|it| it.reason).collect();
+    let reasons: Vec<GivenUp> =
+        contract(&subroutine(body)).undecided.iter().map(|undecided| undecided.reason).collect();
     assert_eq!(reasons, [GivenUp::JumpIntoLoop]);
 }
 
 #[test]
 fn a_contract_has_the_changed_arguments_and_their_values() {
     let contract = contract(&subroutine("m = 2 * n"));
-    let changed: Vec<&str> = contract.dummies.iter().filter(|it| it.is_changed).map(|it| it.name.as_str()).collect();
+    let changed: Vec<&str> =
+        contract.dummies.iter().filter(|dummy| dummy.is_changed).map(|dummy| dummy.name.as_str()).collect();
     assert_eq!(changed, ["m"]);
     let values: Vec<[String; 2]> = contract.values.iter().map(|(key, value)| [text(key), text(value)]).collect();
     assert_eq!(values, [["m", "2*n"]]);
@@ -159,9 +162,9 @@ fn a_contract_has_the_changed_arguments_and_their_values() {
 fn a_contract_has_the_side_effects_of_callees() {
     let module = "module state\ninteger :: steps\ncontains\nsubroutine advance\nsteps = steps + 1\nend subroutine\n";
     let calling = |callee: &str| contract(&format!("{module}subroutine p\ncall {callee}\nend subroutine\nend module"));
-    let known = calling("advance");
-    assert_eq!(Vec::from_iter(&known.changes), [&VariableRoot::Global("state::steps".into())]);
-    assert!(!known.changes_anything && calling("elsewhere").changes_anything);
+    let known_callee_contract = calling("advance");
+    assert_eq!(Vec::from_iter(&known_callee_contract.changes), [&VariableRoot::Global("state::steps".into())]);
+    assert!(!known_callee_contract.changes_anything && calling("elsewhere").changes_anything);
 }
 
 #[test]
@@ -181,8 +184,8 @@ fn a_call_binds_the_requirements_and_the_results_of_its_callee() {
 #[test]
 fn an_argument_survives_mutually_recursive_callees_that_only_read_it() {
     let source = |statement: &str| {
-        let other = format!("recursive subroutine q(x)\ninteger :: x\n{statement}\ncall p(x)\nend subroutine");
-        format!("recursive subroutine p(n)\ninteger :: n\nif (n > 9) call q(n)\nend subroutine\n{other}")
+        let callee_source = format!("recursive subroutine q(x)\ninteger :: x\n{statement}\ncall p(x)\nend subroutine");
+        format!("recursive subroutine p(n)\ninteger :: n\nif (n > 9) call q(n)\nend subroutine\n{callee_source}")
     };
     assert!(!contract(&source("print *, x")).dummies[0].is_changed);
     assert!(contract(&source("x = x - 1")).dummies[0].is_changed);

@@ -28,18 +28,18 @@ fn write(formula: &Formula) -> (String, BindingStrength) {
         Kind::Bound(number) => (format!("i{number}"), BindingStrength::Primary),
         Kind::Component(object, member) => (format!("{}%{}", text(object), member.name), BindingStrength::Primary),
         Kind::Element(array, subscripts) => {
-            let inside: Vec<String> = subscripts.iter().map(subscript).collect();
-            (format!("{}({})", text(array), inside.join(", ")), BindingStrength::Primary)
+            let subscript_texts: Vec<String> = subscripts.iter().map(subscript).collect();
+            (format!("{}({})", text(array), subscript_texts.join(", ")), BindingStrength::Primary)
         }
-        Kind::Substring(of, first, last) => {
+        Kind::Substring(parent, first, last) => {
             let bound = |bound: &Option<Formula>| bound.as_ref().map(text).unwrap_or_default();
-            (format!("{}({}:{})", text(of), bound(first), bound(last)), BindingStrength::Primary)
+            (format!("{}({}:{})", text(parent), bound(first), bound(last)), BindingStrength::Primary)
         }
         Kind::Array(parts) => (format!("[{}]", list(parts)), BindingStrength::Primary),
         Kind::Call(name, arguments) => (format!("{name}({})", list(arguments)), BindingStrength::Primary),
         Kind::Arithmetic(operator, left, right) => arithmetic(*operator, left, right),
         Kind::Negative(operand) => (format!("-{}", inside(operand, BindingStrength::Product)), BindingStrength::Sum),
-        Kind::Compare(of, left, right) => (compare(*of, left, right), BindingStrength::Comparison),
+        Kind::Compare(relation, left, right) => (compare(*relation, left, right), BindingStrength::Comparison),
         Kind::Not(operand) => (format!(".not. {}", inside(operand, BindingStrength::Not)), BindingStrength::Not),
         Kind::All(parts) => (joined(parts, " .and. ", BindingStrength::And), BindingStrength::And),
         Kind::Any(parts) => (alternatives(parts), BindingStrength::Or),
@@ -52,9 +52,9 @@ fn write(formula: &Formula) -> (String, BindingStrength) {
 }
 
 /// Prints an operand, in parentheses if its operator binds less tightly.
-fn inside(formula: &Formula, least: BindingStrength) -> String {
+fn inside(formula: &Formula, minimum_strength: BindingStrength) -> String {
     let (text, level) = write(formula);
-    if level < least { format!("({text})") } else { text }
+    if level < minimum_strength { format!("({text})") } else { text }
 }
 
 fn list(parts: &[Formula]) -> String {
@@ -68,14 +68,14 @@ fn joined(parts: &[Formula], operator: &str, level: BindingStrength) -> String {
 /// Prints a disjunction. Its conjunctions are parenthesised for readability.
 fn alternatives(parts: &[Formula]) -> String {
     let write = |part: &Formula| {
-        let is_all = matches!(part.kind(), Kind::All(_));
-        if is_all { format!("({})", text(part)) } else { inside(part, BindingStrength::Or) }
+        let is_conjunction = matches!(part.kind(), Kind::All(_));
+        if is_conjunction { format!("({})", text(part)) } else { inside(part, BindingStrength::Or) }
     };
     parts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
 }
 
-fn subscript(of: &FormulaSubscript) -> String {
-    match of {
+fn subscript(subscript: &FormulaSubscript) -> String {
+    match subscript {
         FormulaSubscript::Index(index) => tight(index),
         FormulaSubscript::Section(first, last, step) => {
             let part = |part: &Option<Formula>| part.as_ref().map(tight).unwrap_or_default();
@@ -103,20 +103,21 @@ fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (St
     (format!("{}{sign}{}", inside(left, left_level), inside(right, right_level)), level)
 }
 
-fn compare(of: SignedRelation, left: &Formula, right: &Formula) -> String {
-    let sign = of.without_nan().sign();
+fn compare(relation: SignedRelation, left: &Formula, right: &Formula) -> String {
+    let sign = relation.without_nan().sign();
     format!("{} {sign} {}", inside(left, BindingStrength::Concatenation), inside(right, BindingStrength::Concatenation))
 }
 
 /// Formats a real number as a literal of its kind.
-fn real(of: Real) -> String {
-    let digits = if of.kind == 4 { format!("{:?}", of.value() as f32) } else { format!("{:?}", of.value()) };
+fn real(literal: Real) -> String {
+    let digits =
+        if literal.kind == 4 { format!("{:?}", literal.value() as f32) } else { format!("{:?}", literal.value()) };
     // `1e-6` as `1.0e-6`.
     let digits = match digits.split_once('e') {
         Some((number, exponent)) if !number.contains('.') => format!("{number}.0e{exponent}"),
         _ => digits,
     };
-    match (of.kind, digits.contains('e')) {
+    match (literal.kind, digits.contains('e')) {
         (4, _) => digits,
         (8, true) => digits.replace('e', "d"),
         (8, false) => format!("{digits}d0"),

@@ -30,16 +30,16 @@ impl Propagation<'_> {
 
     /// Returns the variables of a formula that a loop changes.
     fn changed(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
-        let of_loop = self.of.changed(header, blocks);
+        let loop_changes = self.of.changed(header, blocks);
         let mut changed: Vec<VariableRoot> =
-            of_loop.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
+            loop_changes.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
         let changes = self.of.unit.changes;
-        if !of_loop.calls.is_empty() && formula.has_shared() {
+        if !loop_changes.calls.is_empty() && formula.has_shared() {
             formula.any_node(&mut |node| {
                 if let Kind::Value(variable) = node.kind()
                     && variable.root.is_shared()
                     && !changed.contains(&variable.root)
-                    && of_loop.calls.iter().any(|&call| changes.may_change_shared(call, &variable.root))
+                    && loop_changes.calls.iter().any(|&call| changes.may_change_shared(call, &variable.root))
                 {
                     changed.push(variable.root.clone());
                 }
@@ -82,24 +82,24 @@ impl Propagation<'_> {
         let Some(counting) = Counting::new(unit.lowering, header) else { return self.through_loop(header, blocks) };
         let block = unit.flow.control.blocks[header];
         let body = unit.flow.control.block_of[block.last + 1];
-        let need = self.along(header, body)?;
+        let precondition = self.along(header, body)?;
         let counter = base(&counting.variable);
         let all_changed = self.of.changed(header, blocks);
-        let mut need = need;
-        for root in self.changed(header, blocks, &need) {
+        let mut precondition = precondition;
+        for root in self.changed(header, blocks, &precondition) {
             if Some(&root) == counter.as_ref() {
                 continue;
             }
-            need = match self.at_iteration(header, &counting, &root, &all_changed.roots) {
-                Some(value) => change_variable(&need, &root, &mut |_| Some(value.clone())),
-                None => unit.unknowns.forget(&need, &root, counting.statement),
+            precondition = match self.at_iteration(header, &counting, &root, &all_changed.roots) {
+                Some(value) => change_variable(&precondition, &root, &mut |_| Some(value.clone())),
+                None => unit.unknowns.forget(&precondition, &root, counting.statement),
             };
         }
-        let mut need = for_all(&counting.variable, &counting.name, counting.range.clone(), &need);
+        let mut precondition = for_all(&counting.variable, &counting.name, counting.range.clone(), &precondition);
         if let Some(position) = self.early_exit(header, blocks) {
-            need = any([unit.unknowns.truth(unit.flow.statements[position]), need]);
+            precondition = any([unit.unknowns.truth(unit.flow.statements[position]), precondition]);
         }
-        Some(need)
+        Some(precondition)
     }
 
     /// Returns the value of a scalar at the start of an iteration, in terms of the loop counter.
@@ -123,8 +123,8 @@ impl Propagation<'_> {
         let unit = self.of.unit;
         let added = increment(unit.lowering, &self.of.loops, header, root, changed)?;
         let variable = unit.variables.value(unit.variables.symbol_of(root)?);
-        let way = build::arithmetic(FormulaOperator::Multiply, added, count);
-        Some(build::arithmetic(FormulaOperator::Add, variable, way))
+        let total_increment = build::arithmetic(FormulaOperator::Multiply, added, count);
+        Some(build::arithmetic(FormulaOperator::Add, variable, total_increment))
     }
 
     /// Returns the precondition on entry to a loop other than a counted DO loop, by iterating to a fixed point.
@@ -134,19 +134,24 @@ impl Propagation<'_> {
         for _ in 0..MAX_ROUNDS {
             blocks.ones().for_each(|block| self.known[BlockId::new(block)] = None);
             self.going_on[header] = Some(assumed.clone());
-            let need = self.block(header);
-            if need == assumed || self.is_given_up {
-                return need;
+            let precondition = self.block(header);
+            if precondition == assumed || self.is_given_up {
+                return precondition;
             }
-            assumed = need;
+            assumed = precondition;
         }
         self.going_on[header] = None;
         blocks.ones().for_each(|block| self.known[BlockId::new(block)] = None);
-        let need = self.block(header)?;
+        let precondition = self.block(header)?;
         let last = unit.flow.statements[unit.flow.control.blocks[header].last];
-        let forgotten = unit.unknowns.forget_all(&need, &self.changed(header, blocks, &need), last);
+        let forgotten = unit.unknowns.forget_all(&precondition, &self.changed(header, blocks, &precondition), last);
         if self.question.at.is_none() {
-            return Some(unit.unknowns.value("", unit.unknowns.location_of(last), need.type_(), need.rank()));
+            return Some(unit.unknowns.value(
+                "",
+                unit.unknowns.location_of(last),
+                precondition.type_(),
+                precondition.rank(),
+            ));
         }
         Some(any([unit.unknowns.truth(last), forgotten]))
     }
@@ -160,12 +165,11 @@ impl Propagation<'_> {
         let mut needs: Vec<(Formula, Precondition)> = Vec::new();
         let mut leaves_early = false;
         for block in blocks.ones().map(BlockId::new) {
-            let outside: Vec<BlockId> =
-                control.successors(block).filter(|next| !blocks.contains(next.index())).collect();
-            for next in outside {
-                let need = self.along(block, next);
-                leaves_early |= block != header && need.is_some();
-                needs.push((unit.unknowns.truth(statement), need));
+            let exits: Vec<BlockId> = control.successors(block).filter(|next| !blocks.contains(next.index())).collect();
+            for next in exits {
+                let precondition = self.along(block, next);
+                leaves_early |= block != header && precondition.is_some();
+                needs.push((unit.unknowns.truth(statement), precondition));
             }
             let ends = control.successors(block).next().is_none() && !self.of.fails.contains(block.index());
             if ends || self.of.may_leave_in_action(block, control.blocks[block].last + 1) {
@@ -173,31 +177,31 @@ impl Propagation<'_> {
                 needs.push((unit.unknowns.truth(statement), Some(self.question.at_return.clone())));
             }
         }
-        let mut need = chosen(needs)?;
+        let mut precondition = chosen(needs)?;
         let all_changed = self.of.changed(header, blocks);
-        for root in self.changed(header, blocks, &need) {
+        for root in self.changed(header, blocks, &precondition) {
             let value = counting.as_ref().filter(|_| !leaves_early).and_then(|counting| {
                 if base(&counting.variable).as_ref() == Some(&root) {
                     return counting.value_after();
                 }
                 self.after_iterations(header, &root, &all_changed.roots, counting.iterations()?)
             });
-            need = match value {
-                Some(value) => change_variable(&need, &root, &mut |_| Some(value.clone())),
-                None => unit.unknowns.forget(&need, &root, statement),
+            precondition = match value {
+                Some(value) => change_variable(&precondition, &root, &mut |_| Some(value.clone())),
+                None => unit.unknowns.forget(&precondition, &root, statement),
             };
         }
         // A statement before the counter in the header's block.
-        self.header_statements(header, need)
+        self.header_statements(header, precondition)
     }
 
     /// Returns the precondition of the statements in a loop's header block.
-    fn header_statements(&mut self, header: BlockId, need: Formula) -> Precondition {
-        let of = self.of.unit.flow.control.blocks[header];
-        let mut need = Some(need);
-        for position in (of.first.index()..of.last.index()).rev().map(FlowPosition::new) {
-            need = self.statement(position, need);
+    fn header_statements(&mut self, header: BlockId, postcondition: Formula) -> Precondition {
+        let header_block = self.of.unit.flow.control.blocks[header];
+        let mut precondition = Some(postcondition);
+        for position in (header_block.first.index()..header_block.last.index()).rev().map(FlowPosition::new) {
+            precondition = self.statement(position, precondition);
         }
-        need
+        precondition
     }
 }

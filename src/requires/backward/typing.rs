@@ -40,7 +40,7 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
 }
 
 fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
-    let own: u8 = subscripts
+    let subscript_rank: u8 = subscripts
         .iter()
         .map(|subscript| match subscript {
             FormulaSubscript::Index(index) => index.rank(),
@@ -48,18 +48,18 @@ fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
         })
         .sum();
     // In `a%b(i)`, the object `a` may be an array too.
-    let of_objects = match array.kind() {
+    let object_rank = match array.kind() {
         Kind::Component(object, _) => object.rank(),
         _ => 0,
     };
-    own.saturating_add(of_objects)
+    subscript_rank.saturating_add(object_rank)
 }
 
 /// Returns the result type of an arithmetic operation on operands of these two types (clause 10.1.9.3).
 fn stronger(left: Type, right: Type) -> Type {
     match (left, right) {
-        (Type::Integer(one), Type::Integer(other)) => Type::Integer(one.max(other)),
-        (Type::Real(one), Type::Real(other)) => Type::Real(one.max(other)),
+        (Type::Integer(left_kind), Type::Integer(right_kind)) => Type::Integer(left_kind.max(right_kind)),
+        (Type::Real(left_kind), Type::Real(right_kind)) => Type::Real(left_kind.max(right_kind)),
         (real @ Type::Real(_), Type::Integer(_)) | (Type::Integer(_), real @ Type::Real(_)) => real,
         (left, right) if left == right => left,
         _ => Type::Other,
@@ -68,11 +68,11 @@ fn stronger(left: Type, right: Type) -> Type {
 
 fn of_call(name: &str, arguments: &[Formula]) -> (Type, u8) {
     let first = arguments.first().map_or(Type::Other, Formula::type_);
-    let most = arguments.iter().map(Formula::rank).max().unwrap_or(0);
+    let max_rank = arguments.iter().map(Formula::rank).max().unwrap_or(0);
     let Some(function) = intrinsics::function(name) else {
         // The inquiry functions of the module IEEE_ARITHMETIC.
         let is_test = matches!(name, "is_nan" | "ieee_is_nan" | "ieee_is_finite");
-        return (if is_test { Type::Logical } else { first }, most);
+        return (if is_test { Type::Logical } else { first }, max_rank);
     };
     let type_ = match function.result {
         ResultType::OfArgument => first,
@@ -83,18 +83,19 @@ fn of_call(name: &str, arguments: &[Formula]) -> (Type, u8) {
         ResultType::Character => Type::Character(None),
         ResultType::Other => Type::Other,
     };
-    let has_dim = function.position("dim").and_then(|at| arguments.get(at)).is_some_and(|dim| dim.rank() == 0);
+    let has_dim =
+        function.position("dim").and_then(|position| arguments.get(position)).is_some_and(|dim| dim.rank() == 0);
     let rank = match function.shape {
-        ResultShape::Reduction | ResultShape::Location if has_dim => most.saturating_sub(1),
+        ResultShape::Reduction | ResultShape::Location if has_dim => max_rank.saturating_sub(1),
         ResultShape::Scalar | ResultShape::Reduction | ResultShape::VectorProduct => 0,
         ResultShape::Bounds => u8::from(!has_dim),
         ResultShape::Location | ResultShape::Packed => 1,
-        ResultShape::Spread => most.saturating_add(1),
+        ResultShape::Spread => max_rank.saturating_add(1),
         ResultShape::MatrixProduct => arguments.iter().map(Formula::rank).min().unwrap_or(0),
         ResultShape::Reshaped if let Some(Kind::Array(extents)) = arguments.get(1).map(Formula::kind) => {
             u8::try_from(extents.len()).unwrap_or(u8::MAX)
         }
-        _ => most,
+        _ => max_rank,
     };
     (type_, rank)
 }

@@ -76,9 +76,10 @@ pub(super) fn choice<'t>(
             Some(BranchChoice::Case { selector, cases: cases(tree, statements, control, position)? })
         }
         Kind::ComputedGoTo(labels, selector) => {
-            let listed = (1..).zip(labels).map(|(number, &label)| (block_of_label(label), Ordering::Equal, number));
-            let others = [(next, Ordering::Less, 1), (next, Ordering::Greater, labels.len() as i64)];
-            Some(compared(selector, &listed.chain(others).collect::<Vec<_>>(), successors))
+            let label_cases =
+                (1..).zip(labels).map(|(number, &label)| (block_of_label(label), Ordering::Equal, number));
+            let fallthrough_cases = [(next, Ordering::Less, 1), (next, Ordering::Greater, labels.len() as i64)];
+            Some(compared(selector, &label_cases.chain(fallthrough_cases).collect::<Vec<_>>(), successors))
         }
         Kind::ArithmeticIf(value, labels) => {
             let [negative, zero, positive] = labels.map(block_of_label);
@@ -135,8 +136,8 @@ fn compared<'t>(
     successors: &[BlockId],
 ) -> BranchChoice<'t> {
     let leading_to = |&successor: &BlockId| {
-        let own = comparisons.iter().filter(|(block, ..)| *block == Some(successor));
-        own.map(|&(_, order, bound)| (order, bound)).collect()
+        let matching_comparisons = comparisons.iter().filter(|(block, ..)| *block == Some(successor));
+        matching_comparisons.map(|&(_, order, bound)| (order, bound)).collect()
     };
     BranchChoice::Compared { value, outcomes: successors.iter().map(leading_to).collect() }
 }

@@ -41,10 +41,10 @@ impl Dominators {
         self.interval[block].0
     }
 
-    /// Returns whether `block` dominates `other`. A block dominates itself.
-    pub(super) fn dominates(&self, block: BlockId, other: BlockId) -> bool {
+    /// Returns whether `block` dominates `other_block`. A block dominates itself.
+    pub(super) fn dominates(&self, block: BlockId, other_block: BlockId) -> bool {
         let (first, last) = self.interval[block];
-        (first..=last).contains(&self.preorder(other))
+        (first..=last).contains(&self.preorder(other_block))
     }
 
     /// Returns the dominance frontier of a block.
@@ -74,20 +74,20 @@ struct SemiNca<'a> {
 impl<'a> SemiNca<'a> {
     fn new(flow: &'a ControlFlow, preorder: &'a [(BlockId, Option<BlockId>)]) -> Self {
         let mut number = index_vec![0; preorder.len()];
-        for (at, &(block, _)) in preorder.iter().enumerate() {
-            number[block] = at as u32 + 1;
+        for (index, &(block, _)) in preorder.iter().enumerate() {
+            number[block] = index as u32 + 1;
         }
-        let of_parent = |&(_, from): &(BlockId, Option<BlockId>)| from.map_or(0, |from| number[from]);
-        let parent: Vec<u32> = std::iter::once(0).chain(preorder.iter().map(of_parent)).collect();
-        let own: Vec<u32> = (0..=preorder.len() as u32).collect();
+        let parent_number = |&(_, from): &(BlockId, Option<BlockId>)| from.map_or(0, |from| number[from]);
+        let parent: Vec<u32> = std::iter::once(0).chain(preorder.iter().map(parent_number)).collect();
+        let identity: Vec<u32> = (0..=preorder.len() as u32).collect();
         SemiNca {
             flow,
             preorder,
             number,
             ancestor: parent.clone(),
             parent,
-            label: own.clone(),
-            semidominator: own,
+            label: identity.clone(),
+            semidominator: identity,
             path: Vec::new(),
         }
     }
@@ -95,15 +95,15 @@ impl<'a> SemiNca<'a> {
     fn immediate_dominators(mut self) -> IndexVec<BlockId, Option<BlockId>> {
         for number in (1..self.parent.len() as u32).rev() {
             let (block, from) = self.preorder[number as usize - 1];
-            let mut least = self.parent[number as usize];
+            let mut minimum = self.parent[number as usize];
             if from.is_some() {
                 let flow = self.flow;
                 for before in flow.predecessors(block) {
                     let label = self.least_on_path(self.number[before], number + 1);
-                    least = least.min(self.semidominator[label as usize]);
+                    minimum = minimum.min(self.semidominator[label as usize]);
                 }
             }
-            self.semidominator[number as usize] = least;
+            self.semidominator[number as usize] = minimum;
         }
         let mut immediate = self.parent;
         for number in 1..immediate.len() {
@@ -115,7 +115,7 @@ impl<'a> SemiNca<'a> {
         }
         let mut by_block = index_vec![None; self.preorder.len()];
         for (&(block, _), &dominator) in self.preorder.iter().zip(&immediate[1..]) {
-            by_block[block] = dominator.checked_sub(1).map(|at| self.preorder[at as usize].0);
+            by_block[block] = dominator.checked_sub(1).map(|index| self.preorder[index as usize].0);
         }
         by_block
     }
@@ -123,16 +123,16 @@ impl<'a> SemiNca<'a> {
     /// Returns the block with the least semidominator on the tree path upward from `from`. The path stops before the
     /// first unprocessed block, which is a block whose number is below `linked`.
     fn least_on_path(&mut self, from: u32, linked: u32) -> u32 {
-        let mut at = from;
-        while self.ancestor[at as usize] >= linked {
-            self.path.push(at);
-            at = self.ancestor[at as usize];
+        let mut current = from;
+        while self.ancestor[current as usize] >= linked {
+            self.path.push(current);
+            current = self.ancestor[current as usize];
         }
-        let mut above = at;
+        let mut above = current;
         while let Some(number) = self.path.pop() {
             self.ancestor[number as usize] = self.ancestor[above as usize];
-            let least = |label: u32| self.semidominator[label as usize];
-            if least(self.label[above as usize]) < least(self.label[number as usize]) {
+            let semidominator_of = |label: u32| self.semidominator[label as usize];
+            if semidominator_of(self.label[above as usize]) < semidominator_of(self.label[number as usize]) {
                 self.label[number as usize] = self.label[above as usize];
             }
             above = number;
@@ -176,14 +176,14 @@ fn frontiers(flow: &ControlFlow, immediate: &IndexSlice<BlockId, [Option<BlockId
     let mut last: IndexVec<BlockId, Option<BlockId>> = index_vec![None; immediate.len()];
     for block in immediate.indices() {
         for before in flow.predecessors(block) {
-            let mut at = Some(before);
-            while let Some(runner) = at.filter(|_| at != immediate[block]) {
+            let mut current = Some(before);
+            while let Some(runner) = current.filter(|_| current != immediate[block]) {
                 if last[runner].replace(block) == Some(block) {
                     // Another predecessor has already covered the rest of this path.
                     break;
                 }
                 pairs.push((runner, block));
-                at = immediate[runner];
+                current = immediate[runner];
             }
         }
     }
@@ -218,14 +218,14 @@ mod tests {
 
     /// Returns the blocks that can be reached from the virtual entry without passing through `avoided`.
     fn reached_without(flow: &ControlFlow, starts: &[BlockId], avoided: BlockId) -> IndexVec<BlockId, bool> {
-        let mut reached: IndexVec<BlockId, bool> = index_vec![false; flow.blocks.len()];
+        let mut is_reached: IndexVec<BlockId, bool> = index_vec![false; flow.blocks.len()];
         let mut pending: Vec<BlockId> = starts.to_vec();
         while let Some(block) = pending.pop() {
-            if block != avoided && !std::mem::replace(&mut reached[block], true) {
+            if block != avoided && !std::mem::replace(&mut is_reached[block], true) {
                 pending.extend(flow.successors(block));
             }
         }
-        reached
+        is_reached
     }
 
     /// Checks the computed dominators and dominance frontiers of a graph against their definitions.
@@ -237,21 +237,27 @@ mod tests {
         let dominators = Dominators::new(&flow, &preorder);
         let mut dominates: IndexVec<BlockId, IndexVec<BlockId, bool>> = IndexVec::new();
         for block in flow.blocks.indices() {
-            let reached = reached_without(&flow, &starts, block);
-            dominates.push(reached.iter().map(|reached| !reached).collect());
-            for other in flow.blocks.indices() {
-                prop_assert_eq!(dominators.dominates(block, other), dominates[block][other], "{:?} {:?}", block, other);
+            let reachability = reached_without(&flow, &starts, block);
+            dominates.push(reachability.iter().map(|is_reached| !is_reached).collect());
+            for other_block in flow.blocks.indices() {
+                prop_assert_eq!(
+                    dominators.dominates(block, other_block),
+                    dominates[block][other_block],
+                    "{:?} {:?}",
+                    block,
+                    other_block
+                );
             }
         }
         for block in flow.blocks.indices() {
-            let is_frontier = |other: &BlockId| {
-                flow.predecessors(*other).any(|before| dominates[block][before])
-                    && (*other == block || !dominates[block][*other])
+            let is_frontier = |candidate: &BlockId| {
+                flow.predecessors(*candidate).any(|before| dominates[block][before])
+                    && (*candidate == block || !dominates[block][*candidate])
             };
             let expected: Vec<BlockId> = flow.blocks.indices().filter(is_frontier).collect();
-            let mut found = dominators.frontier(block).to_vec();
-            found.sort_unstable();
-            prop_assert_eq!(found, expected, "frontier of {:?}", block);
+            let mut actual = dominators.frontier(block).to_vec();
+            actual.sort_unstable();
+            prop_assert_eq!(actual, expected, "frontier of {:?}", block);
         }
         Ok(())
     }

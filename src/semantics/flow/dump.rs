@@ -23,26 +23,37 @@ fn write_flow(text: &mut String, tree: &Tree, resolved: &Resolved, flow: &UnitFl
         let (_, start, _) = tree.source.texts.locate(tree.statements[statement].span);
         start.line
     };
-    let at = |position: FlowPosition| line(flow.statements[position]);
+    let line_at = |position: FlowPosition| line(flow.statements[position]);
     let name = |symbol| tree.names.text(resolved.symbol(symbol).name);
     for (index, block) in flow.control.blocks.iter().enumerate() {
         let mut next: Vec<usize> =
             flow.control.graph.neighbors(NodeIndex::new(index)).map(|node| node.index()).collect();
         next.sort_unstable();
-        writeln!(text, "block {index}: lines {}-{} -> {next:?}", at(block.first), at(block.last))?;
+        writeln!(text, "block {index}: lines {}-{} -> {next:?}", line_at(block.first), line_at(block.last))?;
     }
-    for (index, of) in flow.loops.loops.iter().enumerate() {
+    for (index, flow_loop) in flow.loops.loops.iter().enumerate() {
         let step = |step: Option<i64>| step.map_or_else(|| "unknown".to_owned(), |step| step.to_string());
-        let counted = |variable: &InductionVariable| format!("{} step {}", name(variable.symbol), step(variable.step));
-        let variables: Vec<String> = of.variables.iter().map(counted).collect();
-        let parent = of.parent.map_or(String::new(), |parent| format!(" in loop {parent:?}"));
-        writeln!(text, "loop {index}: lines {}-{}{parent}: {}", line(of.header), line(of.last), variables.join(", "))?;
+        let describe = |variable: &InductionVariable| format!("{} step {}", name(variable.symbol), step(variable.step));
+        let variables: Vec<String> = flow_loop.variables.iter().map(describe).collect();
+        let parent = flow_loop.parent.map_or(String::new(), |parent| format!(" in loop {parent:?}"));
+        writeln!(
+            text,
+            "loop {index}: lines {}-{}{parent}: {}",
+            line(flow_loop.header),
+            line(flow_loop.last),
+            variables.join(", ")
+        )?;
     }
-    for (index, used) in flow.effects.uses.iter().enumerate() {
-        let line = |reaching: Reaching| at(flow.effects.definitions[reaching.definition].position).to_string();
+    for (index, usage) in flow.effects.uses.iter().enumerate() {
+        let line = |reaching: Reaching| line_at(flow.effects.definitions[reaching.definition].position).to_string();
         let lines: Vec<String> = flow.reaching(index).into_iter().map(line).collect();
-        let variable = name(flow.effects.variables.symbol(used.variable));
-        writeln!(text, "use of {variable} in line {}: defined in lines [{}]", at(used.position), lines.join(", "))?;
+        let variable = name(flow.effects.variables.symbol(usage.variable));
+        writeln!(
+            text,
+            "use of {variable} in line {}: defined in lines [{}]",
+            line_at(usage.position),
+            lines.join(", ")
+        )?;
     }
     Ok(())
 }

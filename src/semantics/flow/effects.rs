@@ -165,8 +165,9 @@ impl Effects {
 
     /// Returns the definitions of the statement at a position.
     pub fn definitions_at(&self, position: FlowPosition) -> &[Definition] {
-        let all = self.definitions.as_raw_slice();
-        &all[all.partition_point(|one| one.position < position)..all.partition_point(|one| one.position <= position)]
+        let definitions = self.definitions.as_raw_slice();
+        &definitions[definitions.partition_point(|definition| definition.position < position)
+            ..definitions.partition_point(|definition| definition.position <= position)]
     }
 
     /// Returns the implicit effects just before the statements in a range.
@@ -191,8 +192,8 @@ impl Effects {
         self.definitions.sort_by_key(|definition| definition.position);
         self.sort_changes();
         // Flowing uses sort first, so that they survive deduplication.
-        self.uses.sort_unstable_by_key(|used| (used.position, used.variable, !used.flows));
-        self.uses.dedup_by_key(|used| (used.position, used.variable));
+        self.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.flows));
+        self.uses.dedup_by_key(|usage| (usage.position, usage.variable));
     }
 
     /// Sorts `changes` by symbol and then by position.
@@ -205,17 +206,17 @@ impl Effects {
     /// Removes duplicate uses of a variable by the statement at `position`. No later statement may have uses recorded
     /// yet.
     pub fn use_once(&mut self, position: FlowPosition) {
-        let first = self.uses.iter().rposition(|used| used.position != position).map_or(0, |before| before + 1);
+        let first = self.uses.iter().rposition(|usage| usage.position != position).map_or(0, |before| before + 1);
         // Flowing uses sort first, so that they survive deduplication.
-        self.uses[first..].sort_unstable_by_key(|used| (used.variable, !used.flows));
-        let mut kept = first;
-        for at in first..self.uses.len() {
-            if kept == first || self.uses[kept - 1].variable != self.uses[at].variable {
-                self.uses[kept] = self.uses[at];
-                kept += 1;
+        self.uses[first..].sort_unstable_by_key(|usage| (usage.variable, !usage.flows));
+        let mut new_length = first;
+        for index in first..self.uses.len() {
+            if new_length == first || self.uses[new_length - 1].variable != self.uses[index].variable {
+                self.uses[new_length] = self.uses[index];
+                new_length += 1;
             }
         }
-        self.uses.truncate(kept);
+        self.uses.truncate(new_length);
     }
 
     /// Adds the implied definitions: defining `d` defines `d%x`, and defining `d%x` defines a part of `d`.
@@ -227,18 +228,24 @@ impl Effects {
         for (id, &(base, _)) in self.variables.keys.iter_enumerated() {
             by_base.entry(base).or_default().push(id);
         }
-        let mut related = Vec::new();
+        let mut implied_definitions = Vec::new();
         for definition in &self.definitions {
             let (base, path) = &self.variables.keys[definition.variable];
-            for &other in by_base.get(base).into_iter().flatten().filter(|&&other| other != definition.variable) {
-                let other_path = &self.variables.keys[other].1;
+            for &other_variable in
+                by_base.get(base).into_iter().flatten().filter(|&&candidate| candidate != definition.variable)
+            {
+                let other_path = &self.variables.keys[other_variable].1;
                 let is_part = other_path.starts_with(path);
                 if is_part || path.starts_with(other_path) {
-                    related.push(Definition { variable: other, kills: definition.kills && is_part, ..*definition });
+                    implied_definitions.push(Definition {
+                        variable: other_variable,
+                        kills: definition.kills && is_part,
+                        ..*definition
+                    });
                 }
             }
         }
-        self.definitions.extend(related);
+        self.definitions.extend(implied_definitions);
         self.definitions.sort_by_key(|definition| definition.position);
     }
 }

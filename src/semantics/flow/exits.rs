@@ -82,9 +82,9 @@ pub fn do_loop_exits(
     control: &ControlFlow,
     nest: &LoopNest,
 ) -> FxHashMap<StatementId, EarlyExits> {
-    let is_do = |found: &&Loop| matches!(tree.statements[found.header].kind, StatementKind::Do { .. });
+    let is_do = |candidate: &&Loop| matches!(tree.statements[candidate.header].kind, StatementKind::Do { .. });
     let loops = nest.loops.iter().filter(is_do);
     let repetitions: Vec<_> =
-        loops.clone().map(|found| Repetition { first: found.first, end: found.end, is_do: true }).collect();
-    loops.map(|found| found.header).zip(early_exits(tree, statements, control, &repetitions)).collect()
+        loops.clone().map(|do_loop| Repetition { first: do_loop.first, end: do_loop.end, is_do: true }).collect();
+    loops.map(|do_loop| do_loop.header).zip(early_exits(tree, statements, control, &repetitions)).collect()
 }

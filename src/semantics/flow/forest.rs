@@ -22,14 +22,14 @@ impl NaturalLoops {
     /// Finds the loops of a graph with `count` nodes.
     pub fn new(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) -> Self {
         let (predecessors, retreating) = search(count, entry, successors);
-        let mut found = NaturalLoops::default();
+        let mut result = NaturalLoops::default();
         // The header of the loop to which each node was last added.
         let mut added_to = vec![usize::MAX; count];
         for (header, sources) in retreating.iter().enumerate().filter(|(_, sources)| !sources.is_empty()) {
             let (mut nodes, mut is_header) = (vec![header], false);
             added_to[header] = header;
             for &source in sources {
-                let (known, mut pending) = (nodes.len(), vec![source]);
+                let (old_length, mut pending) = (nodes.len(), vec![source]);
                 let mut is_dominated = true;
                 while is_dominated && let Some(node) = pending.pop() {
                     if std::mem::replace(&mut added_to[node], header) != header {
@@ -40,13 +40,13 @@ impl NaturalLoops {
                 }
                 is_header |= is_dominated;
                 if !is_dominated {
-                    nodes.drain(known..).for_each(|node| added_to[node] = usize::MAX);
-                    found.irreducible.push(header);
+                    nodes.drain(old_length..).for_each(|node| added_to[node] = usize::MAX);
+                    result.irreducible.push(header);
                 }
             }
-            found.loops.extend(is_header.then_some(nodes));
+            result.loops.extend(is_header.then_some(nodes));
         }
-        found
+        result
     }
 }
 
@@ -115,8 +115,8 @@ impl LoopForest {
     /// Returns whether a block of a loop is executed exactly once in each complete iteration of the loop.
     pub fn is_once_per_iteration(&self, control: &ControlFlow, header: BlockId, block: BlockId) -> bool {
         let Some(blocks) = self.blocks(header) else { return false };
-        let mut inner = blocks.ones().map(BlockId::new).filter(|&other| other != header);
-        if inner.any(|other| self.blocks(other).is_some_and(|inner| inner.contains(block.index()))) {
+        let mut inner = blocks.ones().map(BlockId::new).filter(|&inner_block| inner_block != header);
+        if inner.any(|inner_block| self.blocks(inner_block).is_some_and(|inner| inner.contains(block.index()))) {
             return false;
         }
         let (mut visited, mut pending) = (FixedBitSet::with_capacity(control.blocks.len()), vec![header]);
@@ -140,9 +140,9 @@ mod tests {
     /// Returns the loops of a graph, each with its header first and its other nodes in order, and the irreducible
     /// nodes.
     fn loops(successors: &[&[usize]]) -> (Vec<Vec<usize>>, Vec<usize>) {
-        let mut found = NaturalLoops::new(successors.len(), 0, &|node| successors[node].to_vec());
-        found.loops.iter_mut().for_each(|nodes| nodes[1..].sort_unstable());
-        (found.loops, found.irreducible)
+        let mut result = NaturalLoops::new(successors.len(), 0, &|node| successors[node].to_vec());
+        result.loops.iter_mut().for_each(|nodes| nodes[1..].sort_unstable());
+        (result.loops, result.irreducible)
     }
 
     #[test]
@@ -163,8 +163,8 @@ mod tests {
 
     #[test]
     fn a_cycle_with_two_entries_has_no_header() {
-        let (found, irreducible) = loops(&[&[1, 2], &[2], &[1, 3], &[2]]);
-        assert_eq!(found, [[2, 3]]);
+        let (natural_loops, irreducible) = loops(&[&[1, 2], &[2], &[1, 3], &[2]]);
+        assert_eq!(natural_loops, [[2, 3]]);
         assert!(matches!(irreducible[..], [1 | 2]), "{irreducible:?}");
     }
 }

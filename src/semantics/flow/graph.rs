@@ -73,31 +73,31 @@ impl ControlFlow {
     }
 
     fn closure(&self, start: &[BlockId], direction: petgraph::Direction) -> FixedBitSet {
-        let mut found = FixedBitSet::with_capacity(self.blocks.len());
+        let mut visited = FixedBitSet::with_capacity(self.blocks.len());
         let mut pending: Vec<NodeIndex> = start.iter().map(|block| NodeIndex::new(block.index())).collect();
         while let Some(node) = pending.pop() {
-            if !found.put(node.index()) {
+            if !visited.put(node.index()) {
                 pending.extend(self.graph.neighbors_directed(node, direction));
             }
         }
-        found
+        visited
     }
 
     /// Returns the blocks in depth-first preorder, each with its parent. The search starts at the first block, and
     /// restarts at the first unvisited block until all are visited.
     pub fn preorder(&self) -> Vec<(BlockId, Option<BlockId>)> {
         let mut order = Vec::with_capacity(self.blocks.len());
-        let mut found: IndexVec<BlockId, bool> = index_vec![false; self.blocks.len()];
+        let mut is_visited: IndexVec<BlockId, bool> = index_vec![false; self.blocks.len()];
         let mut pending: Vec<(BlockId, Option<BlockId>)> = Vec::new();
         for start in self.blocks.indices() {
             pending.push((start, None));
             while let Some((block, from)) = pending.pop() {
-                if std::mem::replace(&mut found[block], true) {
+                if std::mem::replace(&mut is_visited[block], true) {
                     continue;
                 }
                 order.push((block, from));
                 let next = self.graph.neighbors(NodeIndex::new(block.index())).map(|node| BlockId::new(node.index()));
-                pending.extend(next.filter(|&next| !found[next]).map(|next| (next, Some(block))));
+                pending.extend(next.filter(|&next| !is_visited[next]).map(|next| (next, Some(block))));
             }
         }
         order
@@ -120,7 +120,7 @@ pub(super) fn control_flow(
         *first = true;
     }
     // A loop begins a block even if it has no back edge.
-    loops.loops.iter().for_each(|of| leader[of.first] = true);
+    loops.loops.iter().for_each(|flow_loop| leader[flow_loop.first] = true);
     for (position, targets) in successors.iter_enumerated() {
         let falls_through = targets.as_slice() == [position + 1];
         if falls_through {
@@ -179,7 +179,7 @@ impl Successors<'_> {
     /// Returns the position of a statement in the unit. If the statement is not one of the unit's own, returns the
     /// position of the next statement that is.
     fn position(&self, id: StatementId) -> FlowPosition {
-        FlowPosition::new(self.statements.as_raw_slice().partition_point(|&other| other < id))
+        FlowPosition::new(self.statements.as_raw_slice().partition_point(|&statement| statement < id))
     }
 
     fn next_positions(&self, position: FlowPosition) -> NextPositions {
@@ -223,9 +223,9 @@ impl Successors<'_> {
                 self.branches_from(id, shape)
             }
             ConstructKind::Do => {
-                let forever = matches!(&statement.kind, StatementKind::Do { control: DoControl::Forever, .. });
+                let is_infinite = matches!(&statement.kind, StatementKind::Do { control: DoControl::Forever, .. });
                 let mut targets = smallvec![self.position(id) + 1];
-                if !forever {
+                if !is_infinite {
                     targets.extend(self.after_construct(construct));
                 }
                 targets
@@ -358,8 +358,8 @@ impl Successors<'_> {
     /// successor is the loop's header. If the next statement begins another branch, it is the end of that construct.
     /// Otherwise it is the next position.
     fn following(&self, position: FlowPosition, id: StatementId) -> NextPositions {
-        let mut ending = self.tree.construct_of[id];
-        while let Some(construct) = ending {
+        let mut enclosing_construct = self.tree.construct_of[id];
+        while let Some(construct) = enclosing_construct {
             let shape = &self.tree.constructs[construct];
             if shape.last != id {
                 break;
@@ -367,7 +367,7 @@ impl Successors<'_> {
             if shape.kind == ConstructKind::Do && shape.end.is_none() {
                 return self.loop_again(construct);
             }
-            ending = shape.parent;
+            enclosing_construct = shape.parent;
         }
         self.not_into_next_branch(position + 1)
     }
@@ -378,8 +378,8 @@ impl Successors<'_> {
         let Some(&next_id) = self.statements.get(next) else { return smallvec![next] };
         let Some(construct) = self.tree.construct_of[next_id] else { return smallvec![next] };
         let shape = &self.tree.constructs[construct];
-        let further = shape.headers.first() != Some(&next_id) && is_header(shape, next_id);
-        if further && !is_sequential(shape.kind) {
+        let is_next_branch = shape.headers.first() != Some(&next_id) && is_header(shape, next_id);
+        if is_next_branch && !is_sequential(shape.kind) {
             return smallvec![self.position(shape.end.unwrap_or(shape.last + 1))];
         }
         smallvec![next]

@@ -40,8 +40,8 @@ impl Jumps {
         }
         let mut sorted = Vec::new();
         for &from in statements {
-            let listed = listed_labels(tree, from);
-            let labels = listed.as_deref().unwrap_or(&assigned);
+            let labels = listed_labels(tree, from);
+            let labels = labels.as_deref().unwrap_or(&assigned);
             sorted.extend(labels.iter().filter_map(|label| labelled.get(label)).map(|&to| Jump { from, to }));
         }
         sorted.sort_unstable();

@@ -98,19 +98,19 @@ pub(super) fn loops(
         }
         nest.innermost.push(open.last().copied());
         let statement = &tree.statements[id];
-        let one_line = matches!(statement.kind, StatementKind::Forall { .. });
+        let is_single_statement = matches!(statement.kind, StatementKind::Forall { .. });
         let last = match last_of_loop(tree, id) {
             Some(last) => last,
-            None if one_line => id,
+            None if is_single_statement => id,
             None => continue,
         };
         let (variables, sequential) = induction_variables(tree, resolved, id, &statement.kind);
         let parent = open.last().copied();
         let depth = parent.map_or(0, |parent: LoopId| nest.loops[parent].depth) + 1;
-        let end = statements.as_raw_slice().partition_point(|&other| other <= last).max(first.index() + 1) - 1;
+        let end = statements.as_raw_slice().partition_point(|&candidate| candidate <= last).max(first.index() + 1) - 1;
         let end = FlowPosition::new(end);
         let new = nest.loops.push(Loop { header: id, last, first, end, parent, depth, variables, sequential });
-        if one_line {
+        if is_single_statement {
             if let Some(slot) = nest.innermost.last_mut() {
                 *slot = Some(new);
             }
@@ -139,14 +139,14 @@ fn induction_variables(
         None => Some(1),
         Some(step) => constant_step(tree, resolved, id, step),
     };
-    let of_header = |header: &ConcurrentHeader| {
-        let found = header.controls.iter().filter_map(|control| {
+    let header_variables = |header: &ConcurrentHeader| {
+        let variables = header.controls.iter().filter_map(|control| {
             Some(InductionVariable {
                 symbol: resolved.symbol_at(id + usize::from(!is_one_line(kind)), control.variable.name)?,
                 step: step_of(control.step.as_ref()),
             })
         });
-        found.collect()
+        variables.collect()
     };
     if let StatementKind::Do { control: DoControl::Counted { variable, step, .. }, .. } = kind {
         let variable = variable
@@ -160,7 +160,7 @@ fn induction_variables(
     | StatementKind::ForallConstruct(header)
     | StatementKind::Forall { header, .. } = kind
     {
-        return (of_header(header), false);
+        return (header_variables(header), false);
     }
     (Vec::new(), true)
 }

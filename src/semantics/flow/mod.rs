@@ -94,13 +94,13 @@ pub(crate) fn loops_and_control(
 
 /// Returns the statements of every unit, excluding those of its contained units.
 pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
-    let mut own = index_vec![Vec::new(); tree.units.len()];
+    let mut statements_by_unit = index_vec![Vec::new(); tree.units.len()];
     for (id, unit) in tree.unit_of.iter_enumerated() {
         if let Some(unit) = unit {
-            own[*unit].push(id);
+            statements_by_unit[*unit].push(id);
         }
     }
-    own
+    statements_by_unit
 }
 
 impl UnitFlow {
@@ -124,21 +124,25 @@ impl UnitFlow {
     /// Returns the uses of variables in the statement at a position, as indices into [`Effects::uses`].
     pub fn uses_at(&self, position: FlowPosition) -> std::ops::Range<usize> {
         let uses = &self.effects.uses;
-        uses.partition_point(|used| used.position < position)..uses.partition_point(|used| used.position <= position)
+        uses.partition_point(|usage| usage.position < position)
+            ..uses.partition_point(|usage| usage.position <= position)
     }
 
     /// Returns the positions of a loop's header and body.
     pub fn positions_of(&self, id: LoopId) -> std::ops::RangeInclusive<FlowPosition> {
-        let of = &self.loops.loops[id];
-        of.first..=of.end
+        let flow_loop = &self.loops.loops[id];
+        flow_loop.first..=flow_loop.end
     }
 
     /// Returns whether a variable or array may change inside a loop or its header, in whole or in part, because it is
     /// defined or passed to a procedure.
     pub fn changes_in(&self, id: LoopId, symbol: SymbolId) -> bool {
         let positions = self.positions_of(id);
-        let at = self.effects.changes.partition_point(|&change| change < (symbol, *positions.start()));
-        self.effects.changes.get(at).is_some_and(|&(other, position)| other == symbol && positions.contains(&position))
+        let index = self.effects.changes.partition_point(|&change| change < (symbol, *positions.start()));
+        self.effects
+            .changes
+            .get(index)
+            .is_some_and(|&(changed_symbol, position)| changed_symbol == symbol && positions.contains(&position))
     }
 
     /// Returns the variables and arrays that may change inside a loop.
@@ -150,8 +154,8 @@ impl UnitFlow {
     /// Returns whether a loop contains a call that may change non-local variables.
     pub fn calls_in(&self, id: LoopId) -> bool {
         let positions = self.positions_of(id);
-        let called = self.effects.calls.partition_point(|position| position < positions.start());
-        self.effects.calls.get(called).is_some_and(|position| positions.contains(position))
+        let first_call = self.effects.calls.partition_point(|position| position < positions.start());
+        self.effects.calls.get(first_call).is_some_and(|position| positions.contains(position))
     }
 
     /// Returns whether some path from `from` to `to`, within one iteration of a loop, does not overwrite `variable`. If
@@ -182,7 +186,7 @@ impl UnitFlow {
         }
         let mut defining = FixedBitSet::with_capacity(self.control.blocks.len());
         kills.iter().for_each(|&position| defining.insert(self.control.block_of[position].index()));
-        let mut met = FixedBitSet::with_capacity(self.control.blocks.len());
+        let mut visited = FixedBitSet::with_capacity(self.control.blocks.len());
         let mut pending = vec![first];
         while let Some(block) = pending.pop() {
             for next in self.control.successors(block) {
@@ -198,7 +202,7 @@ impl UnitFlow {
                     continue;
                 }
                 let is_inside = positions.contains(&self.control.blocks[next].first);
-                if is_inside && !defining.contains(next.index()) && !met.put(next.index()) {
+                if is_inside && !defining.contains(next.index()) && !visited.put(next.index()) {
                     pending.push(next);
                 }
             }

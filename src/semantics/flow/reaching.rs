@@ -35,37 +35,39 @@ impl UnitFlow {
         self.reaching_at_most(index, usize::MAX).unwrap_or_default()
     }
 
-    /// Returns the definitions that reach a use, or `None` if there are more than `most`.
-    pub fn reaching_at_most(&self, index: usize, most: usize) -> Option<Vec<Reaching>> {
-        let used = self.effects.uses[index];
-        let scope = self.loops.innermost(used.position);
-        let mut found = Vec::new();
+    /// Returns the definitions that reach a use, or `None` if there are more than `limit`.
+    pub fn reaching_at_most(&self, index: usize, limit: usize) -> Option<Vec<Reaching>> {
+        let usage = self.effects.uses[index];
+        let scope = self.loops.innermost(usage.position);
+        let mut definitions = Vec::new();
         match self.values.of_use[index] {
             None => {}
             Some(value) => match self.values.all[value] {
-                SsaValue::Defined(definition) => found.push(self.reached(definition, scope)),
-                SsaValue::Perhaps(..) | SsaValue::Joined(..) => found = self.go_back(used.variable, value, scope, most),
+                SsaValue::Defined(definition) => definitions.push(self.reached(definition, scope)),
+                SsaValue::Perhaps(..) | SsaValue::Joined(..) => {
+                    definitions = self.go_back(usage.variable, value, scope, limit)
+                }
             },
         }
-        found.sort_unstable();
-        (found.len() <= most).then_some(found)
+        definitions.sort_unstable();
+        (definitions.len() <= limit).then_some(definitions)
     }
 
     /// Collects the definitions that contribute to an SSA value, by walking back through its operands. Paths within
     /// inner loops are followed first, so that each definition is recorded with its innermost loop. Stops once more
-    /// than `most` definitions are found.
-    fn go_back(&self, variable: VariableId, value: ValueId, scope: Option<LoopId>, most: usize) -> Vec<Reaching> {
-        let of_variable = self.values.of_variable(variable);
-        let mut met = FixedBitSet::with_capacity(of_variable.len());
-        let mut found = Vec::new();
+    /// than `limit` definitions are found.
+    fn go_back(&self, variable: VariableId, value: ValueId, scope: Option<LoopId>, limit: usize) -> Vec<Reaching> {
+        let value_range = self.values.of_variable(variable);
+        let mut visited = FixedBitSet::with_capacity(value_range.len());
+        let mut definitions = Vec::new();
         // Pending values in the current scope, and in outer scopes by depth. All scopes enclose the use, so a depth
         // identifies one loop.
         let mut pending: SmallVec<[_; 16]> = smallvec![(value, scope)];
         let mut outer: BinaryHeap<(u32, ValueId, Option<LoopId>)> = BinaryHeap::new();
-        while found.len() <= most
+        while definitions.len() <= limit
             && let Some((value, scope)) = pending.pop().or_else(|| outer.pop().map(|(_, value, scope)| (value, scope)))
         {
-            if met.put(value.index() - of_variable.start) {
+            if visited.put(value.index() - value_range.start) {
                 continue;
             }
             let mut push = |value: ValueId, next: Option<LoopId>| {
@@ -76,48 +78,48 @@ impl UnitFlow {
                 }
             };
             match self.values.all[value] {
-                SsaValue::Defined(definition) => found.push(self.reached(definition, scope)),
+                SsaValue::Defined(definition) => definitions.push(self.reached(definition, scope)),
                 SsaValue::Perhaps(definition, before) => {
-                    let reached = self.reached(definition, scope);
-                    found.push(reached);
-                    before.into_iter().for_each(|before| push(before, reached.scope));
+                    let reaching_definition = self.reached(definition, scope);
+                    definitions.push(reaching_definition);
+                    before.into_iter().for_each(|before| push(before, reaching_definition.scope));
                 }
-                SsaValue::Joined(block, ways) => {
+                SsaValue::Joined(block, edges) => {
                     let scope = self.around_block(scope, block);
-                    let outside = self.before_header(scope, block);
+                    let outer_scope = self.before_header(scope, block);
                     self.values
-                        .ways(ways)
+                        .ways(edges)
                         .iter()
-                        .for_each(|&(from, value)| push(value, self.around_block(outside, from)));
+                        .for_each(|&(from, value)| push(value, self.around_block(outer_scope, from)));
                 }
             }
         }
-        found
+        definitions
     }
 
-    /// Calls `found` with the definitions that reach a use through SSA values that are not yet in `passed`, in any
-    /// order. The visited values are added to `passed`, so that many uses can be processed in linear time. Returns the
+    /// Calls `on_definition` with the definitions that reach a use through SSA values that are not yet in `visited`, in any
+    /// order. The visited values are added to `visited`, so that many uses can be processed in linear time. Returns the
     /// number of values visited.
     pub fn reaching_unvisited(
         &self,
         index: usize,
-        passed: &mut FixedBitSet,
-        mut found: impl FnMut(DefinitionId),
+        visited: &mut FixedBitSet,
+        mut on_definition: impl FnMut(DefinitionId),
     ) -> usize {
         let mut count = 0;
         let mut pending: SmallVec<[ValueId; 16]> = SmallVec::new();
-        let mut next = self.values.of_use[index].filter(|value| !passed.put(value.index()));
+        let mut next = self.values.of_use[index].filter(|value| !visited.put(value.index()));
         while let Some(value) = next.take().or_else(|| pending.pop()) {
             count += 1;
             match self.values.all[value] {
-                SsaValue::Defined(definition) => found(definition),
+                SsaValue::Defined(definition) => on_definition(definition),
                 SsaValue::Perhaps(definition, before) => {
-                    found(definition);
-                    next = before.filter(|value| !passed.put(value.index()));
+                    on_definition(definition);
+                    next = before.filter(|value| !visited.put(value.index()));
                 }
-                SsaValue::Joined(_, ways) => {
-                    for &(_, value) in self.values.ways(ways) {
-                        if !passed.put(value.index()) {
+                SsaValue::Joined(_, edges) => {
+                    for &(_, value) in self.values.ways(edges) {
+                        if !visited.put(value.index()) {
                             pending.push(value);
                         }
                     }
@@ -130,22 +132,22 @@ impl UnitFlow {
     /// Returns whether a use (an index into [`super::Effects::uses`]) may read the value that the variable had on entry
     /// to the unit, because some path to the use does not define the variable.
     pub fn may_be_entered_with(&self, index: usize) -> bool {
-        let mut met: FxHashSet<ValueId> = FxHashSet::default();
+        let mut visited: FxHashSet<ValueId> = FxHashSet::default();
         let mut pending = vec![self.values.of_use[index]];
         while let Some(value) = pending.pop() {
             let Some(value) = value else { return true };
-            if !met.insert(value) {
+            if !visited.insert(value) {
                 continue;
             }
             match self.values.all[value] {
                 SsaValue::Defined(_) => {}
                 SsaValue::Perhaps(_, before) => pending.push(before),
-                SsaValue::Joined(block, ways) => {
-                    let ways = self.values.ways(ways);
-                    if ways.len() < self.control.predecessors(block).count() {
+                SsaValue::Joined(block, edges) => {
+                    let incoming_values = self.values.ways(edges);
+                    if incoming_values.len() < self.control.predecessors(block).count() {
                         return true;
                     }
-                    pending.extend(ways.iter().map(|&(_, value)| Some(value)));
+                    pending.extend(incoming_values.iter().map(|&(_, value)| Some(value)));
                 }
             }
         }
@@ -164,11 +166,11 @@ impl UnitFlow {
     /// Returns the innermost loop that contains both the loop `scope` and the statement at `position`. A loop's header
     /// counts as part of the loop.
     fn around(&self, scope: Option<LoopId>, position: FlowPosition) -> Option<LoopId> {
-        let mut at = scope;
-        while let Some(id) = at.filter(|&id| !self.positions_of(id).contains(&position)) {
-            at = self.loops.loops[id].parent;
+        let mut current = scope;
+        while let Some(id) = current.filter(|&id| !self.positions_of(id).contains(&position)) {
+            current = self.loops.loops[id].parent;
         }
-        at
+        current
     }
 
     fn around_block(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
@@ -213,10 +215,10 @@ mod tests {
             let symbol = flow.effects.variables.symbol(flow.effects.uses[*index].variable);
             tree.names.text(resolved.symbol(symbol).name) == name
         };
-        let used = (0..flow.effects.uses.len()).filter(|&index| flow.effects.uses[index].position == line);
-        let index = used.into_iter().find(is_named).expect("the line uses the variable");
-        let line_of = |one: &super::Reaching| flow.effects.definitions[one.definition].position.index();
-        flow.reaching(index).iter().map(|one| (line_of(one), one.scope.map(|id| id.index()))).collect()
+        let uses = (0..flow.effects.uses.len()).filter(|&index| flow.effects.uses[index].position == line);
+        let index = uses.into_iter().find(is_named).expect("the line uses the variable");
+        let line_of = |reaching: &super::Reaching| flow.effects.definitions[reaching.definition].position.index();
+        flow.reaching(index).iter().map(|reaching| (line_of(reaching), reaching.scope.map(|id| id.index()))).collect()
     }
 
     #[test]
@@ -227,8 +229,8 @@ mod tests {
     #[test]
     fn one_that_may_be_passed_by_leaves_the_one_before() {
         assert_eq!(reaching("k = 1\nif (x > 0) k = 2\nm = k", 2, "k"), [(0, None), (1, None)]);
-        let both = "if (x > 0) then\nk = 1\nelse\nk = 2\nend if\nm = k";
-        assert_eq!(reaching(both, 5, "k"), [(1, None), (3, None)]);
+        let both_branches = "if (x > 0) then\nk = 1\nelse\nk = 2\nend if\nm = k";
+        assert_eq!(reaching(both_branches, 5, "k"), [(1, None), (3, None)]);
     }
 
     #[test]
@@ -236,8 +238,8 @@ mod tests {
         // One definition comes from before the loop, and one from the previous iteration.
         let carried = "k = 0\ndo i = 1, n\nm = k\nk = i\nend do";
         assert_eq!(reaching(carried, 2, "k"), [(0, None), (3, None)]);
-        let within = "k = 0\ndo i = 1, n\nk = i\nm = k\nend do";
-        assert_eq!(reaching(within, 3, "k"), [(2, Some(0))]);
+        let same_iteration = "k = 0\ndo i = 1, n\nk = i\nm = k\nend do";
+        assert_eq!(reaching(same_iteration, 3, "k"), [(2, Some(0))]);
         let outer = "do j = 1, n\nk = j\ndo i = 1, n\nm = k\nend do\nend do";
         assert_eq!(reaching(outer, 3, "k"), [(1, Some(0))]);
     }
@@ -255,26 +257,26 @@ mod tests {
     fn loops_nest_and_count() {
         let (tree, resolved, flow) =
             flow("do j = n, 1, -2\ndo concurrent (i = 1:n, k = 1:n)\nm = i\nend do\ndo while (m > 0)\nend do\nend do");
-        let found: Vec<_> =
+        let loops: Vec<_> =
             flow.loops
                 .loops
                 .iter()
-                .map(|one| {
-                    let counted = one.variables.iter().map(|counted| {
-                        (tree.names.text(resolved.symbol(counted.symbol).name), counted.step.unwrap_or(0))
+                .map(|flow_loop| {
+                    let counters = flow_loop.variables.iter().map(|counter| {
+                        (tree.names.text(resolved.symbol(counter.symbol).name), counter.step.unwrap_or(0))
                     });
                     (
-                        one.first.index(),
-                        one.end.index(),
-                        one.parent.map(|parent| parent.index()),
-                        one.depth,
-                        one.sequential,
-                        counted.collect::<Vec<_>>(),
+                        flow_loop.first.index(),
+                        flow_loop.end.index(),
+                        flow_loop.parent.map(|parent| parent.index()),
+                        flow_loop.depth,
+                        flow_loop.sequential,
+                        counters.collect::<Vec<_>>(),
                     )
                 })
                 .collect();
         assert_eq!(
-            found,
+            loops,
             [
                 (0, 6, None, 1, true, vec![("j", -2)]),
                 (1, 3, Some(0), 2, false, vec![("i", 1), ("k", 1)]),

@@ -32,15 +32,16 @@ pub fn scalar_at(
     if associated_element(tree, resolved, symbol).is_some() {
         return None;
     }
-    let is_plain = |class| matches!(class, PartClass::Scalar | PartClass::Unknown | PartClass::Substring);
+    let is_scalar_class = |class| matches!(class, PartClass::Scalar | PartClass::Unknown | PartClass::Substring);
     if let [part] = reference.parts.as_slice() {
         let class = resolved.class_of(symbol, part);
-        let is_scalar = class == PartClass::Substring || part.lists.is_empty() && is_plain(class);
+        let is_scalar = class == PartClass::Substring || part.lists.is_empty() && is_scalar_class(class);
         return is_scalar.then(|| (canonical(resolved, symbol), Vec::new()));
     }
     let without_lists = reference.parts.iter().all(|part| part.lists.is_empty());
     let classes = resolved.classify(tree, id, reference);
-    let is_scalar = classes.iter().copied().all(is_plain) && (without_lists || classes.contains(&PartClass::Substring));
+    let is_scalar =
+        classes.iter().copied().all(is_scalar_class) && (without_lists || classes.contains(&PartClass::Substring));
     is_scalar.then(|| (canonical(resolved, symbol), resolved.component_path(&reference.parts)))
 }
 

@@ -62,8 +62,8 @@ impl SsaValues {
     }
 
     /// Returns the predecessor block and the value of each incoming edge of a phi function.
-    pub fn ways(&self, ways: Ways) -> &[(BlockId, ValueId)] {
-        &self.ways[ways.first as usize..ways.end as usize]
+    pub fn ways(&self, edges: Ways) -> &[(BlockId, ValueId)] {
+        &self.ways[edges.first as usize..edges.end as usize]
     }
 }
 
@@ -74,9 +74,11 @@ pub(super) fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effe
     values.all.reserve(2 * effects.definitions.len());
     values.ways.reserve(2 * effects.definitions.len());
     let count = effects.variables.len();
-    let definitions =
-        Grouped::new(count, effects.definitions.iter().map(|one| one.variable).zip((0..).map(DefinitionId::new)));
-    let uses: Grouped<VariableId, u32> = Grouped::new(count, effects.uses.iter().map(|one| one.variable).zip(0..));
+    let definitions = Grouped::new(
+        count,
+        effects.definitions.iter().map(|definition| definition.variable).zip((0..).map(DefinitionId::new)),
+    );
+    let uses: Grouped<VariableId, u32> = Grouped::new(count, effects.uses.iter().map(|usage| usage.variable).zip(0..));
     let mut work = OneVariable {
         flow,
         dominators,
@@ -151,11 +153,11 @@ impl OneVariable<'_> {
         self.place_sites(uses);
         self.final_id.clear();
         self.final_id.resize(self.definitions.len() + self.sites.len(), None);
-        for &used in uses {
-            let position = self.effects.uses[used as usize].position;
+        for &use_index in uses {
+            let position = self.effects.uses[use_index as usize].position;
             let before = self.definitions.partition_point(|&id| self.position(id) < position) as u32;
             let value = self.value_before(self.flow.block_of[position], before);
-            values.of_use[used as usize] = value.map(|local| self.keep(local, values));
+            values.of_use[use_index as usize] = value.map(|local| self.keep(local, values));
         }
     }
 
@@ -203,12 +205,12 @@ impl OneVariable<'_> {
     /// Builds `reach`, which maps each block to the nearest dominating block that gives the variable a value.
     fn find_reach(&mut self) {
         self.reach.clear();
-        for at in 0..self.sites.len() {
-            let (first, _) = self.dominators.interval(self.sites[at].block);
+        for site_index in 0..self.sites.len() {
+            let (first, _) = self.dominators.interval(self.sites[site_index].block);
             self.leave(first);
-            self.sites[at].above = self.around.last().copied();
-            self.around.push(at as u32);
-            self.reach.push((first, Some(at as u32)));
+            self.sites[site_index].above = self.around.last().copied();
+            self.around.push(site_index as u32);
+            self.reach.push((first, Some(site_index as u32)));
         }
         self.leave(u32::MAX);
     }
@@ -230,8 +232,8 @@ impl OneVariable<'_> {
     fn is_simple(&self, uses: &[u32]) -> bool {
         self.definitions.len() == 1
             && self.kills(0)
-            && uses.iter().all(|&used| {
-                let position = self.effects.uses[used as usize].position;
+            && uses.iter().all(|&use_index| {
+                let position = self.effects.uses[use_index as usize].position;
                 let block = self.flow.block_of[position];
                 let defined = self.position(self.definitions[0]);
                 match self.block(0) == block {
@@ -243,18 +245,18 @@ impl OneVariable<'_> {
 
     /// Places phi functions in the iterated dominance frontier of the blocks that define the variable.
     fn place_joins(&mut self) {
-        for (site, at) in self.sites.iter().zip(0..) {
-            self.site_at[site.block] = Some(at);
+        for (site, site_index) in self.sites.iter().zip(0..) {
+            self.site_at[site.block] = Some(site_index);
             self.blocks.push(site.block);
         }
         while let Some(block) = self.blocks.pop() {
             for &join in self.dominators.frontier(block) {
-                let at = *self.site_at[join].get_or_insert_with(|| {
+                let site_index = *self.site_at[join].get_or_insert_with(|| {
                     self.blocks.push(join);
                     self.sites.push(DefiningBlock { block: join, is_join: false, definitions: 0..0, above: None });
                     self.sites.len() as u32 - 1
                 });
-                self.sites[at as usize].is_join = true;
+                self.sites[site_index as usize].is_join = true;
             }
         }
         self.sites.iter().for_each(|site| self.site_at[site.block] = None);
@@ -264,20 +266,20 @@ impl OneVariable<'_> {
     fn at_entry(&self, block: BlockId) -> Option<Local> {
         let number = self.dominators.preorder(block);
         let count = self.reach.partition_point(|&(first, _)| first <= number);
-        let mut at = count.checked_sub(1).and_then(|last| self.reach[last].1);
-        if let Some(own) = at.filter(|&at| self.sites[at as usize].block == block) {
-            let site = &self.sites[own as usize];
+        let mut nearest_site = count.checked_sub(1).and_then(|last| self.reach[last].1);
+        if let Some(own_site) = nearest_site.filter(|&site_index| self.sites[site_index as usize].block == block) {
+            let site = &self.sites[own_site as usize];
             if site.is_join {
-                return Some(Local::Join(own));
+                return Some(Local::Join(own_site));
             }
-            at = site.above;
+            nearest_site = site.above;
         }
-        at.map(|site| self.at_exit_of_site(site))
+        nearest_site.map(|site| self.at_exit_of_site(site))
     }
 
-    fn at_exit_of_site(&self, at: u32) -> Local {
-        let definitions = &self.sites[at as usize].definitions;
-        if definitions.is_empty() { Local::Join(at) } else { Local::Definition(definitions.end - 1) }
+    fn at_exit_of_site(&self, site_index: u32) -> Local {
+        let definitions = &self.sites[site_index as usize].definitions;
+        if definitions.is_empty() { Local::Join(site_index) } else { Local::Definition(definitions.end - 1) }
     }
 
     /// Returns the variable's value at the exit of a block.
@@ -302,8 +304,8 @@ impl OneVariable<'_> {
                 Local::Definition(definition) => {
                     let before = self.value_before(self.block(definition), definition);
                     let before = before.map(|before| self.reserve(before, values));
-                    if let SsaValue::Perhaps(_, known) = &mut values.all[id] {
-                        *known = before;
+                    if let SsaValue::Perhaps(_, previous_value) = &mut values.all[id] {
+                        *previous_value = before;
                     }
                 }
                 Local::Join(site) => {
@@ -314,8 +316,8 @@ impl OneVariable<'_> {
                             values.ways.push((from, value));
                         }
                     }
-                    if let SsaValue::Joined(_, known) = &mut values.all[id] {
-                        *known = Ways { first, end: values.ways.len() as u32 };
+                    if let SsaValue::Joined(_, edges) = &mut values.all[id] {
+                        *edges = Ways { first, end: values.ways.len() as u32 };
                     }
                 }
             }

@@ -37,20 +37,24 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
         let numbers = type_numbers(&mut merged.types, &variant.types);
         components.resize_with(merged.types.len(), MergedDeclarations::default);
         for (declared, index) in variant.types.into_iter().zip(0..) {
-            let (into, components) =
+            let (merged_type, components) =
                 (&mut merged.types[numbers[&index] as usize], &mut components[numbers[&index] as usize]);
-            into.is_open |= declared.is_open || declared.parent != into.parent;
-            let bindings = declared.bindings.into_iter().filter(|binding| !into.bindings.contains(binding));
-            into.bindings.extend(bindings.collect::<Vec<_>>());
+            merged_type.is_open |= declared.is_open || declared.parent != merged_type.parent;
+            let bindings = declared.bindings.into_iter().filter(|binding| !merged_type.bindings.contains(binding));
+            merged_type.bindings.extend(bindings.collect::<Vec<_>>());
             components.add(declared.components, &numbers);
         }
-        let known = symbols.declarations.len() as u32;
+        let old_count = symbols.declarations.len() as u32;
         let positions = symbols.add(variant.symbols, &numbers);
-        merged.order.extend(variant.order.iter().map(|&index| positions[index as usize]).filter(|&new| new >= known));
+        merged
+            .order
+            .extend(variant.order.iter().map(|&index| positions[index as usize]).filter(|&new| new >= old_count));
         for (name, is_private) in variant.access.private {
             *merged.access.private.entry(name).or_insert(true) &= is_private;
         }
-        variant.external_functions.retain(|new| merged.external_functions.iter().all(|known| known.name != new.name));
+        variant
+            .external_functions
+            .retain(|new| merged.external_functions.iter().all(|existing| existing.name != new.name));
         merged.external_functions.extend(variant.external_functions);
         merged.access.default_private |= variant.access.default_private;
         merged.is_open |= variant.is_open;
@@ -84,11 +88,11 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
 /// differently, and only the modules that every variant uses are kept.
 fn merge_uses(merged: &mut ModuleSummary, variants: &[ModuleSummary]) {
     let uses = |variant: &ModuleSummary, module: &str| variant.uses.iter().any(|declared| declared.module == module);
-    let all = || variants.iter().flat_map(|variant| &variant.uses);
-    let has_alternatives = !variants.iter().any(|variant| all().all(|declared| uses(variant, &declared.module)));
-    for declared in all() {
-        let is_kept = !has_alternatives || variants.iter().all(|variant| uses(variant, &declared.module));
-        if is_kept && !merged.uses.contains(declared) {
+    let all_uses = || variants.iter().flat_map(|variant| &variant.uses);
+    let has_alternatives = !variants.iter().any(|variant| all_uses().all(|declared| uses(variant, &declared.module)));
+    for declared in all_uses() {
+        let should_keep = !has_alternatives || variants.iter().all(|variant| uses(variant, &declared.module));
+        if should_keep && !merged.uses.contains(declared) {
             merged.uses.push(declared.clone());
         }
     }
@@ -101,10 +105,11 @@ fn type_numbers(
     merged: &mut Vec<DeclaredDerivedType<String>>,
     types: &[DeclaredDerivedType<String>],
 ) -> HashMap<u32, u32> {
-    let known = merged.len();
+    let old_count = merged.len();
     let number = |declared: &DeclaredDerivedType<String>| {
-        let namesake = merged[..known].iter().position(|other| declared.name.is_some() && other.name == declared.name);
-        namesake.unwrap_or_else(|| {
+        let existing_position =
+            merged[..old_count].iter().position(|candidate| declared.name.is_some() && candidate.name == declared.name);
+        existing_position.unwrap_or_else(|| {
             let (name, parent) = (declared.name.clone(), declared.parent.clone());
             merged.push(DeclaredDerivedType {
                 name,
@@ -135,7 +140,7 @@ impl MergedDeclarations {
             renumber(&mut declared, type_numbers);
             let position = *self.positions.entry(declared.name.clone()).or_insert(self.declarations.len() as u32);
             match self.declarations.get_mut(position as usize) {
-                Some(known) => self.conflicts.extend((!keep_common_part(known, &declared)).then_some(position)),
+                Some(existing) => self.conflicts.extend((!keep_common_part(existing, &declared)).then_some(position)),
                 None => self.declarations.push(declared),
             }
             position
@@ -146,62 +151,65 @@ impl MergedDeclarations {
     /// Returns the merged declarations, omitting those that conflict between configurations, and a map from the old
     /// indices to the new indices.
     fn finish(self) -> (Vec<Declared<String>>, Vec<Option<u32>>) {
-        let (mut kept, mut positions) = (Vec::new(), Vec::new());
+        let (mut declarations, mut positions) = (Vec::new(), Vec::new());
         for (declared, position) in self.declarations.into_iter().zip(0..) {
-            let is_kept = !self.conflicts.contains(&position);
-            positions.push(is_kept.then_some(kept.len() as u32));
-            kept.extend(is_kept.then_some(declared));
+            let is_consistent = !self.conflicts.contains(&position);
+            positions.push(is_consistent.then_some(declarations.len() as u32));
+            declarations.extend(is_consistent.then_some(declared));
         }
-        (kept, positions)
+        (declarations, positions)
     }
 }
 
-/// Replaces each property of `known` that differs from `other` by "unknown". Returns false if the two declarations have
+/// Replaces each property of `merged` that differs from `variant` by "unknown". Returns false if the two declarations have
 /// nothing useful in common.
-fn keep_common_part(known: &mut Declared<String>, other: &Declared<String>) -> bool {
-    match (&mut known.kind, &other.kind) {
-        (own, other) if *own == *other => {}
+fn keep_common_part(merged: &mut Declared<String>, variant: &Declared<String>) -> bool {
+    match (&mut merged.kind, &variant.kind) {
+        (merged_kind, variant_kind) if *merged_kind == *variant_kind => {}
         (DeclaredKind::Parameter(value), DeclaredKind::Parameter(_)) => *value = Constant::Unknown,
         (DeclaredKind::Function(interface), DeclaredKind::Function(_))
         | (DeclaredKind::Subroutine(interface), DeclaredKind::Subroutine(_)) => *interface = None,
-        (DeclaredKind::Generic(specifics, namesake), DeclaredKind::Generic(others, other)) if *namesake == *other => {
-            let new: Vec<String> = others.iter().filter(|name| !specifics.contains(name)).cloned().collect();
+        (
+            DeclaredKind::Generic(specifics, merged_interface),
+            DeclaredKind::Generic(variant_specifics, variant_interface),
+        ) if *merged_interface == *variant_interface => {
+            let new: Vec<String> = variant_specifics.iter().filter(|name| !specifics.contains(name)).cloned().collect();
             specifics.extend(new);
         }
         _ => return false,
     }
-    known.properties.protected |= other.properties.protected;
-    known.properties == Properties { protected: known.properties.protected, ..other.properties }
-        && keep_common_type(known.type_.as_mut(), other.type_.as_ref())
-        && keep_common_shape(known.shape.as_mut(), other.shape.as_ref())
+    merged.properties.protected |= variant.properties.protected;
+    merged.properties == Properties { protected: merged.properties.protected, ..variant.properties }
+        && keep_common_type(merged.type_.as_mut(), variant.type_.as_ref())
+        && keep_common_shape(merged.shape.as_mut(), variant.shape.as_ref())
 }
 
-fn keep_common_type(known: Option<&mut DeclaredType<String>>, other: Option<&DeclaredType<String>>) -> bool {
-    match (known, other) {
-        (Some(known), Some(other)) => {
-            keep_if_equal(&mut known.kind, other.kind.as_ref());
-            keep_if_equal(&mut known.length, other.length.as_ref());
-            known.base == other.base
+fn keep_common_type(merged: Option<&mut DeclaredType<String>>, variant: Option<&DeclaredType<String>>) -> bool {
+    match (merged, variant) {
+        (Some(merged), Some(variant)) => {
+            keep_if_equal(&mut merged.kind, variant.kind.as_ref());
+            keep_if_equal(&mut merged.length, variant.length.as_ref());
+            merged.base == variant.base
         }
-        (known, other) => known.is_none() && other.is_none(),
+        (merged, variant) => merged.is_none() && variant.is_none(),
     }
 }
 
-fn keep_common_shape(known: Option<&mut DeclaredShape<String>>, other: Option<&DeclaredShape<String>>) -> bool {
-    match (known, other) {
-        (Some(known), Some(other)) => {
-            for (own, other) in known.dimensions.iter_mut().zip(&other.dimensions) {
-                keep_if_equal(&mut own.lower, other.lower.as_ref());
-                keep_if_equal(&mut own.upper, other.upper.as_ref());
+fn keep_common_shape(merged: Option<&mut DeclaredShape<String>>, variant: Option<&DeclaredShape<String>>) -> bool {
+    match (merged, variant) {
+        (Some(merged), Some(variant)) => {
+            for (merged_dimension, variant_dimension) in merged.dimensions.iter_mut().zip(&variant.dimensions) {
+                keep_if_equal(&mut merged_dimension.lower, variant_dimension.lower.as_ref());
+                keep_if_equal(&mut merged_dimension.upper, variant_dimension.upper.as_ref());
             }
-            known.rank == other.rank
+            merged.rank == variant.rank
         }
-        (known, other) => known.is_none() && other.is_none(),
+        (merged, variant) => merged.is_none() && variant.is_none(),
     }
 }
 
-fn keep_if_equal(known: &mut Option<Constant<String>>, other: Option<&Constant<String>>) {
-    if known.as_ref() != other {
-        *known = Some(Constant::Unknown);
+fn keep_if_equal(merged: &mut Option<Constant<String>>, variant: Option<&Constant<String>>) {
+    if merged.as_ref() != variant {
+        *merged = Some(Constant::Unknown);
     }
 }

@@ -54,13 +54,13 @@ impl Chains {
     pub(super) fn enter(&mut self, scope: ScopeId, name: Name) {
         if self.gates[scope] != scope {
             let owners = self.owners.entry(name).or_default();
-            if let Err(at) = owners.binary_search(&scope) {
-                owners.insert(at, scope);
+            if let Err(position) = owners.binary_search(&scope) {
+                owners.insert(position, scope);
             }
         }
     }
 
-    /// Returns the innermost symbol that `own` finds for a name, searching outward from `scope`. The search stops at
+    /// Returns the innermost symbol that `find_in_scope` finds for a name, searching outward from `scope`. The search stops at
     /// the nearest program unit or construct that imports or hides names (a gate). If it fails, the error holds that
     /// scope.
     pub(super) fn find<T>(
@@ -68,24 +68,24 @@ impl Chains {
         scopes: &Scopes,
         scope: ScopeId,
         name: Name,
-        own: impl Fn(ScopeId) -> Option<T>,
+        find_in_scope: impl Fn(ScopeId) -> Option<T>,
     ) -> Result<T, ScopeId> {
         let gate = self.gates[scope];
-        let mut at = scope;
+        let mut current = scope;
         for _ in 0..NEAR {
-            if let Some(found) = own(at) {
-                return Ok(found);
+            if let Some(symbol) = find_in_scope(current) {
+                return Ok(symbol);
             }
-            match scopes.all[at].parent {
-                Some(parent) if at != gate => at = parent,
+            match scopes.all[current].parent {
+                Some(parent) if current != gate => current = parent,
                 _ => return Err(gate),
             }
         }
         let owners = self.owners.get(&name).map_or(&[][..], Vec::as_slice);
-        let before = owners.partition_point(|&owner| owner <= at);
+        let before = owners.partition_point(|&owner| owner <= current);
         let enclosing = owners[..before].iter().rev().take_while(|&&owner| owner > gate);
-        let owner = enclosing.copied().find(|&owner| self.last_inside[owner] >= at);
-        own(owner.unwrap_or(gate)).ok_or(gate)
+        let owner = enclosing.copied().find(|&owner| self.last_inside[owner] >= current);
+        find_in_scope(owner.unwrap_or(gate)).ok_or(gate)
     }
 }
 

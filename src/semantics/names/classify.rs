@@ -71,17 +71,17 @@ impl Resolved {
         tree: &Tree,
         scope: ScopeId,
         reference: &Reference,
-        tell: &mut dyn FnMut(PartClass, Option<&'a Shape>),
+        on_part: &mut dyn FnMut(PartClass, Option<&'a Shape>),
     ) -> Option<SymbolType> {
         let mut last: Option<SymbolType> = None;
         let mut owner = None;
-        for (at, part) in reference.parts.iter().enumerate() {
-            if at == 0 {
+        for (position, part) in reference.parts.iter().enumerate() {
+            if position == 0 {
                 let symbol = self.find(scope, part.name.name).map(|id| self.symbol(id));
                 let class = symbol.map_or(PartClass::Unknown, |symbol| class_of(symbol, part));
                 last = symbol.and_then(|symbol| symbol.type_);
                 owner = Some(TypeOwner::Variable(part.name.name));
-                tell(class, symbol.and_then(|symbol| symbol.shape.as_ref()));
+                on_part(class, symbol.and_then(|symbol| symbol.shape.as_ref()));
                 continue;
             }
             let name = tree.names.text(part.name.name);
@@ -90,7 +90,7 @@ impl Resolved {
                 && let Some(base) = intrinsic_part_type(type_.base, name)
             {
                 last = Some(SymbolType::plain(base));
-                tell(PartClass::Scalar, None);
+                on_part(PartClass::Scalar, None);
                 continue;
             }
             let structure = last.and_then(|type_| type_.derived());
@@ -106,7 +106,7 @@ impl Resolved {
                 Member::Doubtful(_) | Member::Absent => (PartClass::Unknown, None, None),
             };
             last = type_;
-            tell(class, shape);
+            on_part(class, shape);
         }
         last
     }
@@ -156,7 +156,7 @@ impl Resolved {
         for (part, class) in reference.parts.iter().zip(&classified.classes) {
             match (class, part.lists.first()) {
                 (PartClass::Array { rank: 0 }, _) => return None,
-                (PartClass::Array { rank: whole }, None) => rank += *whole as usize,
+                (PartClass::Array { rank: array_rank }, None) => rank += *array_rank as usize,
                 (PartClass::Array { .. }, Some(list)) => {
                     for item in &list.items {
                         rank += match &item.value {
@@ -178,10 +178,10 @@ impl Resolved {
                 _ => return None,
             }
         }
-        let is_whole = reference.parts.last().is_some_and(|part| part.lists.is_empty());
+        let is_whole_array = reference.parts.last().is_some_and(|part| part.lists.is_empty());
         match classified.shape {
             // A whole array keeps its bounds.
-            Some(shape) if is_whole && usize::from(shape.rank) == rank => Some(shape.clone()),
+            Some(shape) if is_whole_array && usize::from(shape.rank) == rank => Some(shape.clone()),
             _ => Some(sectioned(rank)),
         }
     }
@@ -193,8 +193,8 @@ fn sectioned(rank: usize) -> Shape {
 }
 
 /// Returns whether a selector is a whole variable of assumed rank.
-fn is_assumed(resolved: &Resolved, whole: Option<SymbolId>) -> bool {
-    whole.and_then(|id| resolved.symbol(id).shape.as_ref()).is_some_and(|shape| shape.rank == 0)
+fn is_assumed(resolved: &Resolved, variable: Option<SymbolId>) -> bool {
+    variable.and_then(|id| resolved.symbol(id).shape.as_ref()).is_some_and(|shape| shape.rank == 0)
 }
 
 fn class_of(symbol: &Symbol, part: &Part) -> PartClass {
@@ -251,8 +251,8 @@ impl Resolution<'_> {
         if let StatementKind::Associate(associations) | StatementKind::ChangeTeam { associations, .. } = kind {
             for (association, index) in associations.iter().zip(0..) {
                 let (shape, type_) = self.resolved.shape_in(tree, outer, &association.selector);
-                let place = (statement, index, association.name);
-                self.enter_associate(opened, outer, place, &association.selector, (shape, type_));
+                let declaration_site = (statement, index, association.name);
+                self.enter_associate(opened, outer, declaration_site, &association.selector, (shape, type_));
             }
         }
         if let StatementKind::TypeGuard(guard, _) = kind {
@@ -318,15 +318,19 @@ impl Resolution<'_> {
     ) {
         let variable =
             if let ExpressionKind::Reference(reference) = &selector.kind { reference.as_name() } else { None };
-        let whole = variable.and_then(|name| self.resolved.find(outer, name.name));
+        let selector_symbol = variable.and_then(|name| self.resolved.find(outer, name.name));
         // An assumed-rank selector stays assumed-rank unless the guard specifies a rank.
-        let shape = shape.or_else(|| whole.and_then(|id| self.resolved.symbol(id).shape.clone()));
-        let shape =
-            shape.filter(|shape| shape.rank > 0 || shape.bounds.is_empty() && is_assumed(&self.resolved, whole));
+        let shape = shape.or_else(|| selector_symbol.and_then(|id| self.resolved.symbol(id).shape.clone()));
+        let shape = shape
+            .filter(|shape| shape.rank > 0 || shape.bounds.is_empty() && is_assumed(&self.resolved, selector_symbol));
         // Nested associations all point directly to the underlying variable.
-        let outer = whole.map(|id| &self.resolved.symbol(id).kind);
-        let whole = if let Some(&SymbolKind::AssociateName { whole: Some(id), .. }) = outer { Some(id) } else { whole };
-        let kind = SymbolKind::AssociateName { statement, index, whole };
+        let outer = selector_symbol.map(|id| &self.resolved.symbol(id).kind);
+        let underlying_variable = if let Some(&SymbolKind::AssociateName { whole: Some(id), .. }) = outer {
+            Some(id)
+        } else {
+            selector_symbol
+        };
+        let kind = SymbolKind::AssociateName { statement, index, whole: underlying_variable };
         let facts = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
         self.enter(opened, name.name, facts, Properties::default(), Some(name.span));
     }

@@ -42,9 +42,9 @@ impl Resolution<'_> {
             let types = declarations.symbols.iter().filter_map(|declared| declared.type_.as_ref());
             types.filter_map(move |type_| Some((scope, name_of(type_)?)))
         });
-        let named: FxHashSet<(ScopeId, Name)> = declared.chain(parents).collect();
+        let type_names: FxHashSet<(ScopeId, Name)> = declared.chain(parents).collect();
         let missing = |&(scope, name): &(ScopeId, Name)| self.view(scope).derived_type(&name).is_none();
-        let mut missing: Vec<Name> = named.into_iter().filter(missing).map(|(_, name)| name).collect();
+        let mut missing: Vec<Name> = type_names.into_iter().filter(missing).map(|(_, name)| name).collect();
         missing.sort_unstable();
         for name in missing {
             let title = || self.tree.names.text(name).to_owned();
@@ -109,8 +109,8 @@ impl Resolution<'_> {
             TypeOwner::Named(name) | TypeOwner::Variable(name) => names.text(name).to_owned(),
             TypeOwner::Extension(id) => self.resolved.derived_type(id).map_or("", |table| &table.name).to_owned(),
             TypeOwner::Component(id, name) => {
-                let of = self.resolved.derived_type(id).map_or("", |table| &table.name);
-                format!("{of}%{}", names.text(name))
+                let type_name = self.resolved.derived_type(id).map_or("", |table| &table.name);
+                format!("{type_name}%{}", names.text(name))
             }
         };
         self.resolved.unseen.enter(owner, || title)
@@ -118,7 +118,7 @@ impl Resolution<'_> {
 
     /// Infers the components of undeclared types from their uses.
     pub(super) fn conclude_components(&mut self) {
-        let mut known: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
+        let mut components: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
         let unseen = &self.resolved.unseen;
         for (&(id, name), evidence) in &self.of_components {
             let structure = unseen.find(TypeOwner::Component(id, name));
@@ -133,9 +133,9 @@ impl Resolution<'_> {
                 properties: Properties::default(),
                 is_procedure: rank == 0 && evidence.is_procedure,
             };
-            known.insert((id, name), component);
+            components.insert((id, name), component);
         }
-        for ((id, _), component) in known {
+        for ((id, _), component) in components {
             self.resolved.unseen.add(id, component);
         }
     }

@@ -150,14 +150,14 @@ fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, dep
     let dummies = dummies.map_or(&[][..], |function| function.arguments);
     let mut arguments = Vec::with_capacity(list.items.len());
     for (position, item) in list.items.iter().enumerate() {
-        let Some(at) = item.dummy(position, dummies.iter().map(|dummy| dummy.name), names) else {
+        let Some(dummy_position) = item.dummy(position, dummies.iter().map(|dummy| dummy.name), names) else {
             return vec![Constant::Unknown];
         };
-        if at >= arguments.len() {
-            arguments.resize(at + 1, Constant::Unknown);
+        if dummy_position >= arguments.len() {
+            arguments.resize(dummy_position + 1, Constant::Unknown);
         }
         if let ArgumentValue::Expression(value) = &item.value {
-            arguments[at] = convert(value, names, depth + 1);
+            arguments[dummy_position] = convert(value, names, depth + 1);
         }
     }
     arguments
@@ -349,8 +349,8 @@ fn inquire<N: Clone + Eq + Hash>(
     let extent = |bounds: &Bounds| Some(bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?.max(0));
     let chosen = match dimension.first() {
         Some(dimension) => {
-            let at = evaluate(dimension, environment)?.checked_sub(1)?;
-            bounds.get(usize::try_from(at).ok()?)?
+            let index = evaluate(dimension, environment)?.checked_sub(1)?;
+            bounds.get(usize::try_from(index).ok()?)?
         }
         // SIZE without a dimension counts all elements; LBOUND and UBOUND would be arrays.
         None if inquiry == Evaluation::Extent => {
@@ -367,7 +367,7 @@ fn inquire<N: Clone + Eq + Hash>(
 
 /// Evaluates the intrinsic function KIND, assuming that a kind is a number of bytes, as in the common compilers.
 fn kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
-    let (base, given) = match argument {
+    let (base, explicit_kind) = match argument {
         Constant::Integer(_) => (BaseType::Integer, None),
         Constant::Typed(literal) => match &literal.kind {
             Some(kind) => return evaluate(kind, environment),
@@ -380,7 +380,7 @@ fn kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environ
         }
         _ => return None,
     };
-    given.or(match base {
+    explicit_kind.or(match base {
         BaseType::Integer | BaseType::Real | BaseType::Complex | BaseType::Logical => Some(4),
         BaseType::DoublePrecision | BaseType::DoubleComplex => Some(8),
         BaseType::Character | BaseType::Byte => Some(1),

@@ -54,7 +54,8 @@ impl DeclarationCollector<'_> {
     fn mark_missing_host(&mut self) {
         let tree = self.tree;
         let is_part_of_module = |(id, unit): (UnitId, &Unit)| {
-            let mut kinds = tree.statements.raw[unit.first.index()..=unit.last.index()].iter().map(|it| &it.kind);
+            let mut kinds =
+                tree.statements.raw[unit.first.index()..=unit.last.index()].iter().map(|statement| &statement.kind);
             tree.is_fragment(id) && kinds.any(|kind| matches!(kind, StatementKind::TypeDeclaration(_)))
         };
         if !tree.units.iter_enumerated().next().is_some_and(is_part_of_module) {
@@ -84,7 +85,7 @@ impl DeclarationCollector<'_> {
             Kind::Function(subprogram) => self.subprogram(scope, subprogram, true),
             Kind::Entry { name, dummies, suffix } => self.entry(scope, *name, dummies, suffix),
             Kind::ModuleProcedure { names, .. } => self.module_procedure(id, scope, names),
-            Kind::Use { module, only, items, .. } => self.use_statement(id, scope, *module, *only, items),
+            Kind::Use { module, only: has_only, items, .. } => self.use_statement(id, scope, *module, *has_only, items),
             Kind::Import { mode, names } => self.import(scope, *mode, names),
             Kind::Implicit(rule) => self.implicit(scope, rule),
             Kind::TypeDeclaration(declaration) => self.type_declaration(scope, declaration),
@@ -112,12 +113,12 @@ impl DeclarationCollector<'_> {
                 self.derived_type(id, scope, attributes, *name, parameters);
             }
             Kind::TypeBoundProcedure { interface, attributes, bindings } => {
-                let passed = passed_object(attributes);
+                let passing = passed_object(attributes);
                 let bindings = bindings.iter().map(|binding| DeclaredBinding {
                     name: binding.name.name,
                     target: interface.is_none().then(|| binding.target.unwrap_or(binding.name).name),
                     specifics: Vec::new(),
-                    passed: passed.clone(),
+                    passed: passing.clone(),
                     is_final: false,
                 });
                 self.scopes.get_mut(scope).bindings.extend(bindings);
@@ -240,8 +241,8 @@ impl DeclarationCollector<'_> {
         }
         let is_contained = self.scopes.get(scope).parent.is_some();
         if !is_contained && (!is_function || subprogram.suffix.result.is_some()) {
-            let own = self.touch(scope, subprogram.name);
-            own.kind = procedure_kind(is_function);
+            let procedure = self.touch(scope, subprogram.name);
+            procedure.kind = procedure_kind(is_function);
         }
         if let Some(host) = self.scopes.get(scope).parent {
             self.declare_procedure(host, subprogram.name, is_function);
@@ -292,8 +293,8 @@ impl DeclarationCollector<'_> {
         if unit.is_some_and(|unit| self.tree.units[unit].opening == Some(id)) {
             return;
         }
-        if let Some(&(at, Some(generic))) = self.open_generic.last()
-            && at == scope
+        if let Some(&(interface_scope, Some(generic))) = self.open_generic.last()
+            && interface_scope == scope
         {
             self.add_specifics(scope, generic, names.iter().map(|name| name.name));
         }
@@ -329,7 +330,7 @@ impl DeclarationCollector<'_> {
 
     /// Returns the generic name of the interface block that is open in a scope.
     fn generic_at(&self, scope: ScopeId) -> Option<Name> {
-        self.open_generic.last().filter(|(at, _)| *at == scope).and_then(|(_, name)| *name)
+        self.open_generic.last().filter(|(interface_scope, _)| *interface_scope == scope).and_then(|(_, name)| *name)
     }
 
     fn generic(&mut self, scope: ScopeId, attributes: &[Attribute], spec: &GenericSpec, targets: &[Identifier]) {
@@ -362,10 +363,17 @@ impl DeclarationCollector<'_> {
         self.scopes.get_mut(scope).bindings.extend(bindings);
     }
 
-    fn use_statement(&mut self, id: StatementId, scope: ScopeId, module: Identifier, only: bool, items: &[UseItem]) {
+    fn use_statement(
+        &mut self,
+        id: StatementId,
+        scope: ScopeId,
+        module: Identifier,
+        has_only: bool,
+        items: &[UseItem],
+    ) {
         let mut declared = DeclaredUse {
             module: module.name,
-            only,
+            only: has_only,
             remote_of: Default::default(),
             renamed: Default::default(),
             place: (id, module.span),
@@ -394,7 +402,9 @@ impl DeclarationCollector<'_> {
             _ => HostAssociation::Listed(names.iter().map(|name| name.name).collect()),
         };
         match (&mut scope.association, association) {
-            (HostAssociation::Listed(listed), HostAssociation::Listed(more)) => listed.extend(more),
+            (HostAssociation::Listed(imported_names), HostAssociation::Listed(new_names)) => {
+                imported_names.extend(new_names)
+            }
             (current, association) => *current = association,
         }
     }
@@ -499,7 +509,7 @@ impl DeclarationCollector<'_> {
         starts.sort_unstable();
         for (span, file) in missing {
             let after = starts.partition_point(|&(start, _)| start < span.start);
-            let Some(&(_, before)) = after.checked_sub(1).and_then(|at| starts.get(at)) else { continue };
+            let Some(&(_, before)) = after.checked_sub(1).and_then(|index| starts.get(index)) else { continue };
             let scope = self.scopes.unit_scope(self.scopes.of_statement[before]);
             let unseen = external_include(file).map_or(Unseen::Anything, |external| {
                 if external.declares_anything() { Unseen::Anything } else { Unseen::Library(external) }
@@ -541,19 +551,19 @@ pub(super) fn implicit_type(
     names: &NameTable,
 ) -> Option<DeclaredType<Name>> {
     let letter = names.text(name).bytes().next()?;
-    let mut at = Some(scopes.unit_scope(scope));
-    while let Some(id) = at {
+    let mut next_scope = Some(scopes.unit_scope(scope));
+    while let Some(id) = next_scope {
         let current = scopes.get(id);
         let rules = &current.implicit;
-        let given = rules.letters.iter().rev().find(|(from, to, _)| (*from..=*to).contains(&letter));
-        if let Some((_, _, type_)) = given {
+        let matching_rule = rules.letters.iter().rev().find(|(from, to, _)| (*from..=*to).contains(&letter));
+        if let Some((_, _, type_)) = matching_rule {
             return Some(type_.clone());
         }
         if rules.none {
             return None;
         }
         // An interface body has no host association, and so no implicit typing from its host.
-        at = match current.association {
+        next_scope = match current.association {
             HostAssociation::All => current.parent.map(|parent| scopes.unit_scope(parent)),
             HostAssociation::Listed(_) | HostAssociation::Nothing => None,
         };

@@ -200,8 +200,8 @@ impl DeclarationCollector<'_> {
             let value = match (value, self.last_enumerator) {
                 (Some(value), _) => Constant::from_expression(value, &self.tree.names),
                 (None, Some(last)) => {
-                    let one = (IntegerOperation::Add, Constant::Integer(1));
-                    Constant::Chain(Box::new(Constant::Name(last)), vec![one])
+                    let increment = (IntegerOperation::Add, Constant::Integer(1));
+                    Constant::Chain(Box::new(Constant::Name(last)), vec![increment])
                 }
                 (None, None) => Constant::Integer(0),
             };

@@ -169,7 +169,7 @@ pub enum PassedObject<N> {
 impl<N> DeclaredBinding<N> {
     /// Returns the binding with `to` applied to each name.
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Option<DeclaredBinding<M>> {
-        let passed = match &self.passed {
+        let passed_object = match &self.passed {
             PassedObject::First => PassedObject::First,
             PassedObject::Named(name) => PassedObject::Named(to(name)?),
             PassedObject::Nowhere => PassedObject::Nowhere,
@@ -179,7 +179,7 @@ impl<N> DeclaredBinding<N> {
             name: to(&self.name)?,
             target: self.target.as_ref().and_then(to),
             specifics,
-            passed,
+            passed: passed_object,
             is_final: self.is_final,
         })
     }
@@ -334,9 +334,9 @@ impl<N: Clone> Declared<N> {
             DeclaredKind::External => DeclaredKind::External,
             DeclaredKind::Intrinsic => DeclaredKind::Intrinsic,
             DeclaredKind::ProcedurePointer => DeclaredKind::ProcedurePointer,
-            DeclaredKind::Generic(specifics, namesake) => DeclaredKind::Generic(
+            DeclaredKind::Generic(specifics, same_name_interface) => DeclaredKind::Generic(
                 specifics.iter().filter_map(to).collect(),
-                namesake.as_ref().map(|interface| Box::new(interface.map(to))),
+                same_name_interface.as_ref().map(|interface| Box::new(interface.map(to))),
             ),
             DeclaredKind::DerivedType(index) => DeclaredKind::DerivedType(*index),
             DeclaredKind::Namelist => DeclaredKind::Namelist,

@@ -45,9 +45,9 @@ impl Resolved {
 
     /// Returns whether two ids name the same derived type. A type that is defined in a module of this file has several
     /// ids.
-    pub fn is_same_type(&self, one: TypeId, other: TypeId) -> bool {
-        let tables = self.derived_type(one).zip(self.derived_type(other));
-        tables.is_some_and(|(one, other)| is_same(one, other))
+    pub fn is_same_type(&self, left: TypeId, right: TypeId) -> bool {
+        let tables = self.derived_type(left).zip(self.derived_type(right));
+        tables.is_some_and(|(left, right)| is_same(left, right))
     }
 
     /// Returns whether a type is `base` or one of its extensions.
@@ -74,21 +74,21 @@ impl Resolved {
     /// Returns the derived types that an object and its subobjects may have. They include the ancestors, and the
     /// extensions of polymorphic types. The target of a pointer component is not a subobject.
     pub fn contained_types(&self, object: SymbolType) -> BTreeSet<TypeId> {
-        let (mut found, mut extended, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![object.base]);
+        let (mut types, mut extended, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![object.base]);
         while let Some(next) = pending.pop() {
             if let BaseType::Class(base) = next
                 && extended.insert(base)
             {
                 pending.extend(self.type_ids().filter(|&id| self.extends(id, base)).map(BaseType::Derived));
             } else if let BaseType::Derived(id) = next
-                && found.insert(id)
+                && types.insert(id)
             {
                 let components = self.derived_type(id).into_iter().flat_map(|table| &table.components);
                 let owned = components.filter(|component| !component.properties.pointer && !component.is_procedure);
                 pending.extend(owned.filter_map(|component| Some(component.type_?.base)));
             }
         }
-        found
+        types
     }
 
     /// Returns the derived types of this file and of all modules of the project.
@@ -118,12 +118,15 @@ impl Resolved {
     ) {
         let Some(target) = &binding.target else { return };
         let procedure = table.module.as_deref().and_then(|module| self.procedure_in_module(module, target));
-        if procedures.iter().all(|known| known.map(|it| it.name) != procedure.map(|it| it.name)) {
+        if procedures
+            .iter()
+            .all(|existing| existing.map(|specific| specific.name) != procedure.map(|specific| specific.name))
+        {
             procedures.push(procedure);
         }
     }
 }
 
-fn is_same(one: &DerivedTypeTable, other: &DerivedTypeTable) -> bool {
-    one.name == other.name && one.module == other.module
+fn is_same(left: &DerivedTypeTable, right: &DerivedTypeTable) -> bool {
+    left.name == right.name && left.module == right.module
 }

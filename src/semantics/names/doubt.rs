@@ -25,11 +25,11 @@ impl Resolved {
         let symbol = self.symbol(self.symbol_at(statement, name)?);
         if let SymbolKind::AssociateName { statement, index, .. } = symbol.kind {
             let selector = tree.statements[statement].kind.selectors().nth(index as usize)?;
-            let ExpressionKind::Reference(of) = &selector.kind else { return None };
-            return self.doubt(tree, statement, of);
+            let ExpressionKind::Reference(selector_reference) = &selector.kind else { return None };
+            return self.doubt(tree, statement, selector_reference);
         }
-        let spelt = |part: &Part| tree.spelling(statement, part.name);
-        let mut path = format!("'{}'", spelt(first));
+        let spelling = |part: &Part| tree.spelling(statement, part.name);
+        let mut path = format!("'{}'", spelling(first));
         if is_undeclared(symbol) {
             return Some(Doubt { subject: path, modules: self.missing_modules(tree, symbol.scope, name) });
         }
@@ -41,9 +41,9 @@ impl Resolved {
         let (mut type_, mut owner) = (symbol.type_, TypeOwner::Variable(name));
         for part in rest {
             let text = tree.names.text(part.name.name);
-            let known = type_.and_then(|type_| type_.derived());
+            let declared_type = type_.and_then(|type_| type_.derived());
             let unseen = || self.unseen.find(owner);
-            let Some(structure) = known.or_else(unseen) else {
+            let Some(structure) = declared_type.or_else(unseen) else {
                 return if type_.is_none() { doubt_of_type(&path, "") } else { None };
             };
             if let Some(table) = self.unseen.table(structure) {
@@ -62,7 +62,7 @@ impl Resolved {
                 }
                 Member::Binding(..) | Member::Absent => return None,
             }
-            path.insert_str(path.len() - 1, &format!("%{}", spelt(part)));
+            path.insert_str(path.len() - 1, &format!("%{}", spelling(part)));
         }
         None
     }
@@ -70,9 +70,9 @@ impl Resolved {
     /// Returns the missing modules from which a name may come. If a USE statement lists the name, returns only that
     /// statement's module.
     fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
-        let mut found: Vec<String> = Vec::new();
-        let mut at = Some(scope);
-        while let Some(id) = at {
+        let mut modules: Vec<String> = Vec::new();
+        let mut next_scope = Some(scope);
+        while let Some(id) = next_scope {
             let Some(current) = self.scopes.all.get(id) else { break };
             for (declared, target) in current.uses.iter().zip(self.targets.get(id).into_iter().flatten()) {
                 let Some(remote) = declared.remote(&name) else { continue };
@@ -87,13 +87,13 @@ impl Resolved {
                 if declared.remote_of.contains_key(&name) {
                     return vec![missing];
                 }
-                if !found.contains(&missing) {
-                    found.push(missing);
+                if !modules.contains(&missing) {
+                    modules.push(missing);
                 }
             }
-            at = current.parent;
+            next_scope = current.parent;
         }
-        found
+        modules
     }
 }
 

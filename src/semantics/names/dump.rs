@@ -12,8 +12,8 @@ impl Resolved {
     /// Formats all scopes with their symbols, and the problems that name resolution found.
     pub fn dump(&self, tree: &Tree) -> String {
         let mut text = String::new();
-        for (at, scope) in self.scopes.all.iter_enumerated() {
-            let mut symbols: Vec<&Symbol> = self.maps[at].values().map(|&id| self.symbol(id)).collect();
+        for (scope_id, scope) in self.scopes.all.iter_enumerated() {
+            let mut symbols: Vec<&Symbol> = self.maps[scope_id].values().map(|&id| self.symbol(id)).collect();
             if symbols.is_empty() && scope.kind == ScopeKind::File {
                 continue;
             }
@@ -103,7 +103,7 @@ fn shape_text(shape: &Shape) -> String {
     if shape.bounds.is_empty() {
         return format!("rank {}", shape.rank);
     }
-    let bounds = shape.bounds.iter().map(|it| format!("{}:{}", bound(it.lower), bound(it.upper)));
+    let bounds = shape.bounds.iter().map(|dimension| format!("{}:{}", bound(dimension.lower), bound(dimension.upper)));
     format!("({})", bounds.collect::<Vec<_>>().join(", "))
 }
 

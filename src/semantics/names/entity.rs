@@ -18,7 +18,9 @@ use super::symbol::{
 /// Returns the type that a type specification declares. A `length` after the entity's name overrides that of the type.
 pub(super) fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
     match &spec.kind {
-        TypeSpecKind::Intrinsic { base, kind, length: own } => intrinsic_type(*base, kind, own, length, names),
+        TypeSpecKind::Intrinsic { base, kind, length: type_length } => {
+            intrinsic_type(*base, kind, type_length, length, names)
+        }
         TypeSpecKind::Derived(name, _) | TypeSpecKind::Record(name) => {
             DeclaredType { base: DeclaredBase::Derived(name.name), kind: None, length: None }
         }
@@ -34,7 +36,7 @@ pub(super) fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTabl
 fn intrinsic_type(
     base: IntrinsicType,
     kind: &Option<KindSelector>,
-    own_length: &Option<Length>,
+    type_length: &Option<Length>,
     length: Option<&Length>,
     names: &NameTable,
 ) -> DeclaredType<Name> {
@@ -49,7 +51,7 @@ fn intrinsic_type(
         IntrinsicType::Byte => BaseType::Byte,
     };
     // The size in `complex*16` is that of both parts.
-    let of_size = |size: Constant<Name>| {
+    let kind_from_size = |size: Constant<Name>| {
         if let (Constant::Integer(bytes), BaseType::Complex) = (&size, base) {
             Constant::Integer(bytes / 2)
         } else {
@@ -58,18 +60,18 @@ fn intrinsic_type(
     };
     let kind = kind.as_ref().map(|kind| match kind {
         KindSelector::Kind(kind) => Constant::from_expression(kind, names),
-        KindSelector::Bytes(bytes) => of_size(Constant::Integer(*bytes)),
+        KindSelector::Bytes(bytes) => kind_from_size(Constant::Integer(*bytes)),
     });
-    let given = |length: &Length| match length {
+    let length_value = |length: &Length| match length {
         Length::Expression(length) => Constant::from_expression(length, names),
         Length::Assumed | Length::Deferred => Constant::Unknown,
     };
     if base == BaseType::Character {
-        let length = length.or(own_length.as_ref()).map_or(Constant::Integer(1), given);
+        let length = length.or(type_length.as_ref()).map_or(Constant::Integer(1), length_value);
         return DeclaredType { base: DeclaredBase::Known(base), kind, length: Some(length) };
     }
     // In `integer x*2`, the length after a numeric name is its size in bytes.
-    let kind = length.map(given).map(of_size).or(kind);
+    let kind = length.map(length_value).map(kind_from_size).or(kind);
     DeclaredType { base: DeclaredBase::Known(base), kind, length: None }
 }
 
@@ -126,7 +128,8 @@ pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &imp
     let kind = match &declared.kind {
         DeclaredKind::Data => SymbolKind::Variable,
         DeclaredKind::Parameter(value) => {
-            let may_be_integer = type_.is_none_or(|it| it.is_integer() || it.base == BaseType::Unknown);
+            let may_be_integer =
+                type_.is_none_or(|declared_type| declared_type.is_integer() || declared_type.base == BaseType::Unknown);
             match &mut shape {
                 Some(shape) => {
                     elements = evaluate_elements(value, resolver).filter(|_| may_be_integer);
@@ -136,25 +139,26 @@ pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &imp
                 None => {
                     // An implicitly typed constant has no type yet, but is real if its value is.
                     let integer = evaluate(value, resolver).filter(|_| may_be_integer);
-                    let may_be_real =
-                        type_.is_none_or(|it| matches!(it.base, BaseType::Real | BaseType::DoublePrecision));
+                    let may_be_real = type_.is_none_or(|declared_type| {
+                        matches!(declared_type.base, BaseType::Real | BaseType::DoublePrecision)
+                    });
                     real_value = (integer.is_none() && may_be_real).then(|| evaluate_real(value, resolver)).flatten();
                     SymbolKind::Parameter(integer)
                 }
             }
         }
-        DeclaredKind::Function(interface) => {
-            SymbolKind::Function { interface: interface.as_ref().map(|it| Arc::new(resolve_interface(it, resolver))) }
-        }
-        DeclaredKind::Subroutine(interface) => {
-            SymbolKind::Subroutine { interface: interface.as_ref().map(|it| Arc::new(resolve_interface(it, resolver))) }
-        }
+        DeclaredKind::Function(interface) => SymbolKind::Function {
+            interface: interface.as_ref().map(|interface| Arc::new(resolve_interface(interface, resolver))),
+        },
+        DeclaredKind::Subroutine(interface) => SymbolKind::Subroutine {
+            interface: interface.as_ref().map(|interface| Arc::new(resolve_interface(interface, resolver))),
+        },
         DeclaredKind::External => SymbolKind::ExternalProcedure,
         DeclaredKind::Intrinsic => SymbolKind::Intrinsic,
         DeclaredKind::ProcedurePointer => SymbolKind::ProcedurePointer,
-        DeclaredKind::Generic(specifics, namesake) => SymbolKind::Generic {
+        DeclaredKind::Generic(specifics, same_name_interface) => SymbolKind::Generic {
             specifics: specifics.iter().map(text).collect(),
-            namesake: namesake.as_ref().map(|it| Arc::new(resolve_interface(it, resolver))),
+            namesake: same_name_interface.as_ref().map(|interface| Arc::new(resolve_interface(interface, resolver))),
         },
         DeclaredKind::DerivedType(index) => {
             type_ = Some(SymbolType::plain(BaseType::Derived(resolver.own_type(*index))));
@@ -210,8 +214,8 @@ fn resolve_shape<N: Clone + Eq + Hash>(
     let bounds: Vec<Bounds> = bounds.collect();
     let has_named_bounds = (shape.dimensions.iter().zip(&bounds))
         .any(|(declared, bounds)| bounds.upper.is_some() && !matches!(declared.upper, Some(Constant::Integer(_))));
-    let mut uppers = shape.dimensions.iter().filter_map(|dimension| dimension.upper.as_ref());
-    let has_zero_capacity = has_named_bounds && uppers.any(|upper| names_zero(upper, resolver));
+    let mut upper_bounds = shape.dimensions.iter().filter_map(|dimension| dimension.upper.as_ref());
+    let has_zero_capacity = has_named_bounds && upper_bounds.any(|upper| names_zero(upper, resolver));
     Shape { rank, bounds, is_explicit, has_named_bounds, has_zero_capacity, has_placeholder_bound: false }
 }
 
@@ -242,7 +246,11 @@ fn resolve_interface<N: Clone + Eq + Hash>(
         is_procedure: false,
     };
     ProcedureInterface {
-        dummies: interface.dummies.iter().map(|it| it.as_ref().map_or_else(alternate_return, dummy)).collect(),
+        dummies: interface
+            .dummies
+            .iter()
+            .map(|declaration| declaration.as_ref().map_or_else(alternate_return, dummy))
+            .collect(),
         result: interface.result.as_ref().map(dummy),
         is_elemental: interface.is_elemental,
         is_pure: interface.is_pure,

@@ -47,7 +47,8 @@ impl NameEvidence {
                 .iter()
                 .filter_map(|item| if let ArgumentValue::Section(section) = &item.value { Some(section) } else { None })
         };
-        let is_range = list.items.len() == 1 && part.lists.len() == 1 && sections().any(|it| it.stride.is_none());
+        let is_range =
+            list.items.len() == 1 && part.lists.len() == 1 && sections().any(|section| section.stride.is_none());
         if is_range {
             self.is_ranged = true;
         } else if access.is_of_variable() || !is_last || sections().next().is_some() {

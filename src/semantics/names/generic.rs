@@ -43,7 +43,7 @@ impl<'a> Specifics<'a> {
     fn add(&mut self, procedure: Option<SpecificProcedure<'a>>) {
         self.is_complete &= procedure.is_some();
         // One module may be reached by several USE statements.
-        let is_new = |new: &SpecificProcedure<'_>| self.procedures.iter().all(|known| known.name != new.name);
+        let is_new = |new: &SpecificProcedure<'_>| self.procedures.iter().all(|existing| existing.name != new.name);
         let new = procedure.filter(is_new);
         self.procedures.extend(new);
     }
@@ -54,18 +54,18 @@ impl Resolved {
     /// text, such as `+` or `.dot.`; the name of defined assignment is `=`.
     pub fn specifics<'a>(&'a self, tree: &'a Tree, scope: ScopeId, text: &str) -> Specifics<'a> {
         let name = tree.names.get(text);
-        let mut found = Specifics { procedures: Vec::new(), is_complete: true };
+        let mut result = Specifics { procedures: Vec::new(), is_complete: true };
         for scope in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
             let Some(current) = self.scopes.all.get(scope) else { break };
-            found.is_complete &= current.unseen.iter().all(|unseen| match unseen {
+            result.is_complete &= current.unseen.iter().all(|unseen| match unseen {
                 Unseen::Anything => false,
                 Unseen::Library(external) => !external.may_declare(text),
             });
-            let own = name.and_then(|name| self.own_symbol(scope, name)).map(|symbol| self.symbol(symbol));
-            if let Some(own) = own.filter(|own| own.declared.is_some())
-                && let SymbolKind::Generic { specifics, .. } = &own.kind
+            let own_symbol = name.and_then(|name| self.own_symbol(scope, name)).map(|symbol| self.symbol(symbol));
+            if let Some(generic) = own_symbol.filter(|symbol| symbol.declared.is_some())
+                && let SymbolKind::Generic { specifics, .. } = &generic.kind
             {
-                specifics.iter().for_each(|specific| found.add(self.procedure_in_scope(tree, scope, specific)));
+                specifics.iter().for_each(|specific| result.add(self.procedure_in_scope(tree, scope, specific)));
             }
             for (declared, target) in current.uses.iter().zip(&self.targets[scope]) {
                 // A name that occurs nowhere in the file is in no ONLY list and is not renamed.
@@ -75,16 +75,16 @@ impl Resolved {
                 };
                 let Some(remote) = remote else { continue };
                 match target {
-                    UseTarget::Module(module) => self.add_specifics(*module, remote, false, &mut found),
-                    UseTarget::External(external) => found.is_complete &= !external.may_declare(remote),
-                    UseTarget::Missing => found.is_complete = false,
+                    UseTarget::Module(module) => self.add_specifics(*module, remote, false, &mut result),
+                    UseTarget::External(external) => result.is_complete &= !external.may_declare(remote),
+                    UseTarget::Missing => result.is_complete = false,
                 }
             }
             if let Some(host) = self.hosts.get(scope).copied().flatten() {
-                self.add_specifics(host, text, true, &mut found);
+                self.add_specifics(host, text, true, &mut result);
             }
         }
-        found
+        result
     }
 
     /// Returns the procedure that a name refers to inside a module, even if it is private. Both names are in lower
@@ -109,19 +109,21 @@ impl Resolved {
         Some(SpecificProcedure { name: Specific::Symbol(symbol), interface: interface(&self.symbol(symbol).kind) })
     }
 
-    /// Adds to `found` the specific procedures that a generic name has in a module and in the modules that it uses. If
+    /// Adds to `result` the specific procedures that a generic name has in a module and in the modules that it uses. If
     /// `host_view` is set, private names are included.
-    fn add_specifics<'a>(&'a self, module: u32, name: &str, host_view: bool, found: &mut Specifics<'a>) {
+    fn add_specifics<'a>(&'a self, module: u32, name: &str, host_view: bool, result: &mut Specifics<'a>) {
         let _: ControlFlow<()> = self.index.tables().visit_sources(module, name, host_view, |source| {
             match source {
-                NameSource::Missing(_) => found.is_complete = false,
-                NameSource::External(external, remote, _) => found.is_complete &= !external.may_declare(remote),
-                NameSource::Module { id, own, is_open } => {
-                    found.is_complete &= !is_open;
-                    let own = own.and_then(|own| self.index.own_symbol(id, &own.name));
-                    if let Some(SymbolKind::Generic { specifics, .. }) = own.map(|own| &own.facts.kind) {
+                NameSource::Missing(_) => result.is_complete = false,
+                NameSource::External(external, remote, _) => result.is_complete &= !external.may_declare(remote),
+                NameSource::Module { id, own: own_symbol, is_open } => {
+                    result.is_complete &= !is_open;
+                    let resolved_symbol = own_symbol.and_then(|symbol| self.index.own_symbol(id, &symbol.name));
+                    if let Some(SymbolKind::Generic { specifics, .. }) =
+                        resolved_symbol.map(|symbol| &symbol.facts.kind)
+                    {
                         for specific in specifics.iter() {
-                            found.add(self.shared_procedure(self.index.find(id, specific, true)));
+                            result.add(self.shared_procedure(self.index.find(id, specific, true)));
                         }
                     }
                 }
@@ -130,8 +132,8 @@ impl Resolved {
         });
     }
 
-    fn shared_procedure<'a>(&'a self, found: LookUp<'a>) -> Option<SpecificProcedure<'a>> {
-        let LookUp::Symbol(id, symbol) = found else { return None };
+    fn shared_procedure<'a>(&'a self, lookup: LookUp<'a>) -> Option<SpecificProcedure<'a>> {
+        let LookUp::Symbol(id, symbol) = lookup else { return None };
         let (module, file) = self.index.module(id)?;
         let interface = interface(&symbol.facts.kind);
         let name = if interface.is_some_and(|interface| interface.is_external) {
@@ -146,5 +148,9 @@ impl Resolved {
 /// Returns the interface of a specific procedure. For a generic name, returns the interface of the specific procedure
 /// with the same name, if any.
 fn interface(kind: &SymbolKind) -> Option<&ProcedureInterface> {
-    if let SymbolKind::Generic { namesake, .. } = kind { namesake.as_deref() } else { kind.interface().map(|it| &**it) }
+    if let SymbolKind::Generic { namesake: same_name_interface, .. } = kind {
+        same_name_interface.as_deref()
+    } else {
+        kind.interface().map(|interface| &**interface)
+    }
 }

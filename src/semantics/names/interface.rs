@@ -15,9 +15,9 @@ pub(super) fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
             Some(StatementKind::Subroutine(subprogram)) => (subprogram, false),
             _ => continue,
         };
-        let own = Scopes::of_unit(id);
-        let Some(host) = scopes.get(own).parent else { continue };
-        let mut interface = interface_of(subprogram, is_function, scopes.get(own));
+        let procedure_scope = Scopes::of_unit(id);
+        let Some(host) = scopes.get(procedure_scope).parent else { continue };
+        let mut interface = interface_of(subprogram, is_function, scopes.get(procedure_scope));
         let is_body = unit.kind == UnitKind::InterfaceBody && !subprogram.prefixes.contains(&Prefix::Module);
         let has_binding = subprogram.suffix.bind.is_some();
         interface.is_external = is_body && !has_binding;
@@ -42,9 +42,10 @@ fn attach(scopes: &mut Scopes, host: ScopeId, name: Name, interface: DeclaredInt
 
 fn interface_of(subprogram: &Subprogram, is_function: bool, scope: &Scope) -> DeclaredInterface<Name> {
     // Names that are declared inside the procedure are not visible outside it.
-    let outside = |name: &Name| (!scope.by_name.contains_key(name)).then_some(*name);
-    let seen_from_outside =
-        |name: Name| -> Option<Declared<Name>> { scope.declared(name).map(|declared| declared.map(name, &outside)) };
+    let if_visible_outside = |name: &Name| (!scope.by_name.contains_key(name)).then_some(*name);
+    let seen_from_outside = |name: Name| -> Option<Declared<Name>> {
+        scope.declared(name).map(|declared| declared.map(name, &if_visible_outside))
+    };
     let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
         DummyArgument::Name(name) => seen_from_outside(name.name),
         DummyArgument::Star => None,

@@ -80,7 +80,7 @@ impl ModuleNames {
         let mut tie_indices: FxHashMap<Vec<usize>, usize> = FxHashMap::default();
         let mut id_of = |members: Vec<usize>| {
             let index = match members.as_slice() {
-                [only] => *only,
+                [member] => *member,
                 _ => *tie_indices.entry(members).or_insert_with_key(|members| {
                     ties.push(members.clone());
                     modules.len() + ties.len() - 1
@@ -91,7 +91,7 @@ impl ModuleNames {
         let (mut meanings, mut in_build) = (FxHashMap::default(), FxHashMap::default());
         for (name, candidates) in by_name {
             let has_generated_namesake =
-                targets.as_ref().is_some_and(|it| it.is_private_copy(&modules[candidates[0]].file));
+                targets.as_ref().is_some_and(|targets| targets.is_private_copy(&modules[candidates[0]].file));
             let meaning = if candidates.len() == 1 && !has_generated_namesake {
                 ModuleMeaning::Unique(id_of(candidates))
             } else {
@@ -99,8 +99,8 @@ impl ModuleNames {
                     let target = targets.as_ref().and_then(|targets| targets.target(&modules[candidate].file));
                     let id = Some(first_id + candidate as u32);
                     for directory in target.into_iter().flat_map(|target| target.written) {
-                        let known = in_build.entry((name.to_owned(), directory)).or_insert(id);
-                        *known = id.filter(|_| *known == id);
+                        let entry = in_build.entry((name.to_owned(), directory)).or_insert(id);
+                        *entry = id.filter(|_| *entry == id);
                     }
                 }
                 let files = candidates.iter().map(|&index| (index, modules[index].file.as_path()));
@@ -120,16 +120,18 @@ impl ModuleNames {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
             ModuleMeaning::Nearest { by_path, files } => self.find_in_build(name, user).or_else(|| {
-                let is_own = |file: &Path| !self.targets.as_ref().is_some_and(|it| it.is_foreign(file, user));
-                let own = files.iter().map(|(id, file)| (*id, file.as_path())).filter(|(_, file)| is_own(file));
-                let (ids, own): (Vec<u32>, Vec<&Path>) = own.unzip();
+                let is_in_same_program =
+                    |file: &Path| !self.targets.as_ref().is_some_and(|targets| targets.is_foreign(file, user));
+                let candidates =
+                    files.iter().map(|(id, file)| (*id, file.as_path())).filter(|(_, file)| is_in_same_program(file));
+                let (ids, paths): (Vec<u32>, Vec<&Path>) = candidates.unzip();
                 let nearest = || enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied();
-                if own.len() == files.len() {
+                if paths.len() == files.len() {
                     return nearest();
                 }
-                match nearest_files(&own, user)[..] {
+                match nearest_files(&paths, user)[..] {
                     [] => None,
-                    [only] => Some(ids[only]),
+                    [index] => Some(ids[index]),
                     // The name is unknown unless the nearest modules of all form a tie.
                     _ => nearest().filter(|id| files.iter().all(|(single, _)| single != id)),
                 }
@@ -179,6 +181,6 @@ fn enclosing_paths(file: &Path) -> Vec<PathBuf> {
             resolved.push(component);
         }
     }
-    let named = resolved.ancestors().filter(|path| !path.as_os_str().is_empty());
-    named.map(Path::to_path_buf).chain([PathBuf::new()]).collect()
+    let ancestors = resolved.ancestors().filter(|path| !path.as_os_str().is_empty());
+    ancestors.map(Path::to_path_buf).chain([PathBuf::new()]).collect()
 }

@@ -35,7 +35,7 @@ impl ExpressionContext<'_> {
     pub fn is_defined_assignment(&self, target: &Reference, value: &Expression) -> bool {
         match (self.family_of_reference(target), self.family(value)) {
             (Some(left), Some(right)) => left != right,
-            (Some(one), None) | (None, Some(one)) => one == TypeFamily::Derived,
+            (Some(family), None) | (None, Some(family)) => family == TypeFamily::Derived,
             (None, None) => false,
         }
     }
@@ -45,15 +45,15 @@ impl ExpressionContext<'_> {
         let mut left = self.family(&operations.first);
         for (operator, operand) in &operations.rest {
             let right = self.family(operand);
-            let Some((of_operands, of_result)) = intrinsic_families(operator) else { return true };
-            let is_other = |family: TypeFamily| match of_operands {
-                Some(wanted) => family != wanted,
+            let Some((operand_family, result_family)) = intrinsic_families(operator) else { return true };
+            let is_unsuitable = |family: TypeFamily| match operand_family {
+                Some(expected_family) => family != expected_family,
                 None => family == TypeFamily::Derived,
             };
-            if left.is_some_and(is_other) || right.is_some_and(is_other) {
+            if left.is_some_and(is_unsuitable) || right.is_some_and(is_unsuitable) {
                 return true;
             }
-            left = Some(of_result);
+            left = Some(result_family);
         }
         false
     }

@@ -45,8 +45,8 @@ pub(super) struct Resolution<'t> {
 /// Resolves the names of a tree.
 pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
-    let own = summaries_of(tree, &declarations);
-    let index = index.seen_from(&tree.source.texts.root().path, own);
+    let own_summaries = summaries_of(tree, &declarations);
+    let index = index.seen_from(&tree.source.texts.root().path, own_summaries);
     let count = declarations.scopes.all.len();
     let mut resolved = Resolved {
         notes: Vec::new(),
@@ -109,26 +109,28 @@ impl Resolution<'_> {
     /// (clause 14.2.2).
     fn join_imports(&mut self) {
         let (tree, resolved) = (self.tree, &self.resolved);
-        let variables = resolved.symbols.iter_enumerated().filter(|(_, of)| matches!(of.kind, SymbolKind::Variable));
-        let imported = variables
-            .filter(|(_, of)| of.use_associated)
-            .filter_map(|(id, of)| resolved.origin(tree, id).map(|origin| (id, of, (origin.module, origin.name))));
+        let variables =
+            resolved.symbols.iter_enumerated().filter(|(_, symbol)| matches!(symbol.kind, SymbolKind::Variable));
+        let imported = variables.filter(|(_, symbol)| symbol.use_associated).filter_map(|(id, symbol)| {
+            resolved.origin(tree, id).map(|origin| (id, symbol, (origin.module, origin.name)))
+        });
         let imported: Vec<_> = imported.collect();
         let mut first = FxHashMap::default();
-        for &(id, of, origin) in &imported {
-            first.entry((of.scope, origin)).or_insert(id);
+        for &(id, symbol, origin) in &imported {
+            first.entry((symbol.scope, origin)).or_insert(id);
         }
         let mut joined = Vec::new();
-        for &(id, of, origin) in &imported {
-            let unit = resolved.scopes.unit_scope(of.scope);
+        for &(id, symbol, origin) in &imported {
+            let unit = resolved.scopes.unit_scope(symbol.scope);
             // A host's import under the same name is hidden throughout the unit.
-            let is_seen = |&other: &SymbolId| {
-                let other = resolved.symbol(other);
-                other.name != of.name || resolved.scopes.unit_scope(other.scope) == unit
+            let is_seen = |&candidate: &SymbolId| {
+                let candidate = resolved.symbol(candidate);
+                candidate.name != symbol.name || resolved.scopes.unit_scope(candidate.scope) == unit
             };
-            let around = std::iter::successors(Some(of.scope), |&scope| resolved.parent_scope(scope));
-            let outermost = around.filter_map(|scope| first.get(&(scope, origin)).copied()).filter(is_seen).last();
-            joined.push((id, outermost.filter(|&other| other != id)));
+            let enclosing_scopes = std::iter::successors(Some(symbol.scope), |&scope| resolved.parent_scope(scope));
+            let outermost =
+                enclosing_scopes.filter_map(|scope| first.get(&(scope, origin)).copied()).filter(is_seen).last();
+            joined.push((id, outermost.filter(|&candidate| candidate != id)));
         }
         for (id, same_as) in joined {
             self.resolved.symbols[id].same_as = same_as;
@@ -157,14 +159,14 @@ impl Resolution<'_> {
             let module = summary_name(self.tree, opening);
             let mut targets = Vec::with_capacity(scope.uses.len());
             for declared in &scope.uses {
-                let used = names.text(declared.module);
-                let target = self.resolved.index.target(used);
+                let used_module = names.text(declared.module);
+                let target = self.resolved.index.target(used_module);
                 targets.push(target);
                 if target == UseTarget::Missing && reported.insert(declared.module) {
-                    self.resolved.notes.push((declared.place.1, NameNote::ModuleNotFound(used.to_owned())));
+                    self.resolved.notes.push((declared.place.1, NameNote::ModuleNotFound(used_module.to_owned())));
                 }
                 if let Some((user, _)) = &module
-                    && let Some(cycle) = self.resolved.index.cycle(user, used)
+                    && let Some(cycle) = self.resolved.index.cycle(user, used_module)
                     && cycles.insert(cycle.to_owned())
                 {
                     self.resolved.notes.push((declared.place.1, NameNote::CircularUse(cycle.to_owned())));
@@ -202,7 +204,7 @@ impl Resolution<'_> {
             self.resolved.maps[scope].reserve(count);
             for index in 0..count {
                 let declared = &self.resolved.scopes.all[scope].symbols[index];
-                let (name, place, properties) = (declared.name, declared.declared, declared.properties);
+                let (name, span, properties) = (declared.name, declared.declared, declared.properties);
                 let is_constant = matches!(declared.kind, super::declared::DeclaredKind::Parameter(_));
                 if is_type && !is_constant {
                     continue;
@@ -213,7 +215,7 @@ impl Resolution<'_> {
                     facts.kind = SymbolKind::DerivedType;
                     facts.type_ = Some(SymbolType::plain(BaseType::Derived(id)));
                 }
-                self.enter(scope, name, facts, properties, place);
+                self.enter(scope, name, facts, properties, span);
             }
         }
     }
@@ -318,8 +320,8 @@ impl Resolution<'_> {
     /// `Err(true)` when a missing module, a missing include file or an unparsed statement may declare it.
     pub(super) fn lookup(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
         let mut doubtful = false;
-        let mut at = Some(scope);
-        while let Some(id) = at {
+        let mut next_scope = Some(scope);
+        while let Some(id) = next_scope {
             let gate = match self.resolved.find_to_gate(id, name) {
                 Ok(symbol) => return Ok(symbol),
                 Err(gate) => gate.unwrap_or(FILE_SCOPE),
@@ -328,7 +330,7 @@ impl Resolution<'_> {
                 Ok(symbol) => return Ok(symbol),
                 Err(may_exist) => doubtful |= may_exist,
             }
-            at = self.resolved.scope_seen_from(gate, name);
+            next_scope = self.resolved.scope_seen_from(gate, name);
         }
         Err(doubtful)
     }

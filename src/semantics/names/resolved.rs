@@ -92,13 +92,13 @@ impl Resolved {
     }
 
     /// Returns whether an imported integer constant lacks its value in another index of the same modules.
-    pub fn has_varying_import(&self, tree: &Tree, other: &ModuleIndex) -> bool {
-        let other = other.seen_from(&tree.source.texts.root().path, Vec::new());
+    pub fn has_varying_import(&self, tree: &Tree, other_index: &ModuleIndex) -> bool {
+        let other_index = other_index.seen_from(&tree.source.texts.root().path, Vec::new());
         self.symbols.iter_enumerated().any(|(id, symbol)| {
             let SymbolKind::Parameter(value @ Some(_)) = symbol.kind else { return false };
             self.origin(tree, id).is_some_and(|origin| {
-                let UseTarget::Module(module) = other.target(origin.module) else { return false };
-                other.find(module, origin.name, true).constant() != value
+                let UseTarget::Module(module) = other_index.target(origin.module) else { return false };
+                other_index.find(module, origin.name, true).constant() != value
             })
         })
     }
@@ -133,11 +133,11 @@ impl Resolved {
 
     /// Looks a name up through all enclosing scopes. This is the slow path: most names are found in the scope itself.
     fn find_outward(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
-        let mut at = Some(scope);
-        while let Some(id) = at {
+        let mut next_scope = Some(scope);
+        while let Some(id) = next_scope {
             match self.find_to_gate(id, name) {
                 Ok(symbol) => return Some(symbol),
-                Err(gate) => at = self.scope_seen_from(gate?, name),
+                Err(gate) => next_scope = self.scope_seen_from(gate?, name),
             }
         }
         None
@@ -189,7 +189,7 @@ impl Resolved {
     /// Returns the definition of the derived type with this id.
     pub fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         match id.raw().checked_sub(self.index.type_count()) {
-            Some(at) => self.types.get(at as usize).or_else(|| self.unseen.table(id)),
+            Some(position) => self.types.get(position as usize).or_else(|| self.unseen.table(id)),
             None => self.index.derived_type(id),
         }
     }
@@ -265,10 +265,10 @@ impl Resolved {
 
     /// Looks up a component or binding of a type.
     pub(super) fn member(&self, type_: TypeId, name: &str) -> Member<'_> {
-        let mut at = Some(type_);
+        let mut current_type = Some(type_);
         // A longer chain of extensions must be a cycle.
         for _ in 0..256 {
-            let Some(id) = at else { return Member::Absent };
+            let Some(id) = current_type else { return Member::Absent };
             let Some(table) = self.derived_type(id) else { return Member::Absent };
             match table.by_name.get(name) {
                 Some(MemberIndex::Component(index)) => {
@@ -279,10 +279,10 @@ impl Resolved {
                     let bound = |binding| Member::Binding(table, binding);
                     return table.bindings.get(*index as usize).map_or(Member::Absent, bound);
                 }
-                None if table.parent.is_some() => at = table.parent,
+                None if table.parent.is_some() => current_type = table.parent,
                 None if !table.is_open => return Member::Absent,
                 None => match self.unseen.find(TypeOwner::Extension(id)) {
-                    Some(extension) => at = Some(extension),
+                    Some(extension) => current_type = Some(extension),
                     None => return Member::Doubtful(id),
                 },
             }
@@ -321,8 +321,10 @@ impl Resolved {
 
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
-        let of = self.symbol(symbol);
-        let LookUp::Symbol(id, shared) = self.find_used(of.scope, of.name, &tree.names) else { return None };
+        let local_symbol = self.symbol(symbol);
+        let LookUp::Symbol(id, shared) = self.find_used(local_symbol.scope, local_symbol.name, &tree.names) else {
+            return None;
+        };
         let (module, file) = self.index.module(id)?;
         Some(ImportOrigin { module, file, name: &shared.name })
     }
@@ -351,23 +353,23 @@ impl Resolved {
 
     /// Returns the project's modules that this scope and its hosts use, innermost first, each with the span of its USE.
     pub fn used_modules(&self, scope: ScopeId) -> Vec<(&str, Span)> {
-        let mut used = Vec::new();
-        let mut at = Some(scope);
-        while let Some(id) = at {
+        let mut modules = Vec::new();
+        let mut next_scope = Some(scope);
+        while let Some(id) = next_scope {
             let Some(current) = self.scopes.all.get(id) else { break };
             for (declared, target) in current.uses.iter().zip(&self.targets[id]) {
                 if let UseTarget::Module(module) = target
                     && let Some(name) = self.index.module_name(*module)
                 {
-                    used.push((name, declared.place.1));
+                    modules.push((name, declared.place.1));
                 }
             }
-            at = match current.association {
+            next_scope = match current.association {
                 HostAssociation::Nothing => None,
                 HostAssociation::All | HostAssociation::Listed(_) => current.parent,
             };
         }
-        used
+        modules
     }
 
     /// Returns whether IMPLICIT NONE applies at a statement and a name is certainly undeclared there. The name need not
@@ -401,7 +403,7 @@ impl Resolved {
         let host =
             self.hosts.get(scope).copied().flatten().map(|host| (names.text(name), UseTarget::Module(host), true));
         for (text, target, host_view) in uses.chain(host) {
-            let found = match target {
+            let lookup = match target {
                 UseTarget::Module(id) => self.index.find(id, text, host_view),
                 UseTarget::External(external) if external.declares_anything() => LookUp::Doubtful,
                 UseTarget::External(external) if external.may_declare(text) => {
@@ -410,9 +412,9 @@ impl Resolved {
                 UseTarget::External(_) => LookUp::Absent,
                 UseTarget::Missing => LookUp::Doubtful,
             };
-            match (found, best) {
-                (LookUp::Symbol(..), _) => return found,
-                (LookUp::External(_), _) | (LookUp::Doubtful, LookUp::Absent) => best = found,
+            match (lookup, best) {
+                (LookUp::Symbol(..), _) => return lookup,
+                (LookUp::External(_), _) | (LookUp::Doubtful, LookUp::Absent) => best = lookup,
                 _ => {}
             }
         }
@@ -448,8 +450,8 @@ enum Seen<'a> {
 
 impl<'a> ScopeView<'a> {
     fn see(&self, name: Name) -> Option<Seen<'a>> {
-        let mut at = Some(self.scope);
-        while let Some(id) = at {
+        let mut next_scope = Some(self.scope);
+        while let Some(id) = next_scope {
             let gate = match self.resolved.find_to_gate(id, name) {
                 Ok(symbol) => return Some(Seen::Own(self.resolved.symbol(symbol))),
                 Err(gate) => gate?,
@@ -457,7 +459,7 @@ impl<'a> ScopeView<'a> {
             match self.resolved.find_used(gate, name, self.names) {
                 LookUp::Symbol(_, shared) => return Some(Seen::Shared(shared)),
                 LookUp::External(value) => return Some(Seen::External(value)),
-                LookUp::Doubtful | LookUp::Absent => at = self.resolved.scope_seen_from(gate, name),
+                LookUp::Doubtful | LookUp::Absent => next_scope = self.resolved.scope_seen_from(gate, name),
             }
         }
         None

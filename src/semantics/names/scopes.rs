@@ -132,9 +132,9 @@ impl Scope {
     }
 
     /// Returns the declaration of a name, creating it if necessary, and records the mention.
-    pub(super) fn declare(&mut self, name: Name, place: Option<Span>) -> &mut Declared<Name> {
+    pub(super) fn declare(&mut self, name: Name, span: Option<Span>) -> &mut Declared<Name> {
         let index = *self.by_name.entry(name).or_insert_with(|| {
-            self.symbols.push(Declared::new(name, place));
+            self.symbols.push(Declared::new(name, span));
             self.symbols.len() as u32 - 1
         });
         self.order.push(index);
@@ -197,9 +197,9 @@ impl Scopes {
             scopes.all.push(Scope::new(ScopeKind::Unit(id), parent, Scopes::of_unit(id), association));
         }
         // For each construct, the scope of the statements directly inside it.
-        let mut inside = index_vec![None; tree.constructs.len()];
+        let mut inner_scopes = index_vec![None; tree.constructs.len()];
         for id in tree.statements.indices() {
-            let scope = scopes.place(tree, id, &mut inside);
+            let scope = scopes.place(tree, id, &mut inner_scopes);
             scopes.of_statement.push(scope);
         }
         scopes
@@ -211,17 +211,18 @@ impl Scopes {
         &mut self,
         tree: &Tree,
         id: StatementId,
-        inside: &mut IndexSlice<ConstructId, [Option<ScopeId>]>,
+        inner_scopes: &mut IndexSlice<ConstructId, [Option<ScopeId>]>,
     ) -> ScopeId {
         let unit = tree.unit_of.get(id).copied().flatten();
         let unit_scope = unit.map_or(FILE_SCOPE, Scopes::of_unit);
         let construct = tree.construct_of.get(id).copied().flatten();
-        let Some((construct_id, construct)) =
-            construct.and_then(|at| Some((at, tree.constructs.get(at)?))).filter(|(_, it)| Some(it.unit) == unit)
+        let Some((construct_id, construct)) = construct
+            .and_then(|construct_id| Some((construct_id, tree.constructs.get(construct_id)?)))
+            .filter(|(_, construct)| Some(construct.unit) == unit)
         else {
             return unit_scope;
         };
-        let outer = construct.parent.and_then(|parent| inside[parent]).unwrap_or(unit_scope);
+        let outer = construct.parent.and_then(|parent| inner_scopes[parent]).unwrap_or(unit_scope);
         let is_opening = construct.headers.first() == Some(&id);
         let kind = match (&construct.kind, is_opening) {
             (ConstructKind::Block, true) => Some(ScopeKind::Block(construct_id)),
@@ -236,14 +237,14 @@ impl Scopes {
         };
         if let Some(kind) = kind {
             let scope = self.all.push(Scope::new(kind, Some(outer), unit_scope, HostAssociation::All));
-            inside[construct_id] = Some(scope);
+            inner_scopes[construct_id] = Some(scope);
             self.of_construct[construct_id] = Some(scope);
             return outer;
         }
         if is_opening {
-            inside[construct_id] = Some(outer);
+            inner_scopes[construct_id] = Some(outer);
         }
-        inside[construct_id].unwrap_or(outer)
+        inner_scopes[construct_id].unwrap_or(outer)
     }
 }
 

@@ -48,13 +48,13 @@ pub(super) fn has_modules(tree: &Tree) -> bool {
 fn external_functions(tree: &Tree) -> Vec<ExternalFunction> {
     let functions =
         tree.units.iter_enumerated().filter(|(_, unit)| unit.parent.is_none() && unit.kind == UnitKind::Function);
-    let described = functions.filter_map(|(id, unit)| {
+    let descriptions = functions.filter_map(|(id, unit)| {
         let StatementKind::Function(subprogram) = &tree.statements.get(unit.opening?)?.kind else { return None };
         let name = tree.names.text(subprogram.name.name).to_owned();
         let has_side_effects = !subprogram.is_pure() && acts(tree, id);
         Some(ExternalFunction { name, has_side_effects, fingerprint: fingerprint(tree, unit) })
     });
-    described.collect()
+    descriptions.collect()
 }
 
 /// Hashes the statements of a unit and of its internal procedures, ignoring their layout.
@@ -71,8 +71,8 @@ pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
 /// omit executable statements.
 fn acts(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
-    let own = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);
-    own.into_iter().any(|(&of, logical)| of == Some(unit) && calls_or_transfers(tree.source.text(logical)))
+    let statements = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);
+    statements.into_iter().any(|(&owner, logical)| owner == Some(unit) && calls_or_transfers(tree.source.text(logical)))
 }
 
 /// Returns the summary name of the module or submodule that a statement opens: `module` or `ancestor:submodule`. For a

@@ -74,7 +74,7 @@ impl TypeKind {
     fn wider(self, other: Self) -> Self {
         match (self.min(other), self.max(other)) {
             (TypeKind::Default, TypeKind::Bytes(..4)) => TypeKind::Default,
-            (_, greater) => greater,
+            (_, greater_kind) => greater_kind,
         }
     }
 }
@@ -223,10 +223,10 @@ impl ExpressionContext<'_> {
             LiteralKind::Character => return Some(ExpressionType::CHARACTER),
             LiteralKind::Boz | LiteralKind::Hollerith => return None,
         };
-        let named = |name| self.resolved.named_constant(self.tree, self.statement, self.tree.names.get(name)?);
+        let named_constant = |name| self.resolved.named_constant(self.tree, self.statement, self.tree.names.get(name)?);
         let text = self.tree.names.text(literal.text);
         let kind = match text.split_once('_') {
-            Some((_, kind)) => TypeKind::from_value(kind.parse().ok().or_else(|| named(kind))),
+            Some((_, kind)) => TypeKind::from_value(kind.parse().ok().or_else(|| named_constant(kind))),
             None if text.contains('d') => TypeKind::Bytes(8),
             None if text.contains('q') => TypeKind::Bytes(16),
             None => TypeKind::Default,
@@ -245,7 +245,7 @@ impl ExpressionContext<'_> {
         let names = &self.tree.names;
         let type_of = |argument| self.type_assuming(argument, references);
         let first = || type_of(function.argument(function.arguments.first()?.name, list, names)?);
-        let mut others = list.items.iter().filter_map(Argument::expression).skip(1).map(type_of);
+        let mut other_types = list.items.iter().filter_map(Argument::expression).skip(1).map(type_of);
         let real = |kind| ExpressionType { category: TypeCategory::Real, kind };
         let mut type_ = match (function.result, function.name) {
             (ResultType::Integer, _) => ExpressionType::INTEGER,
@@ -263,12 +263,13 @@ impl ExpressionContext<'_> {
             (ResultType::OfArgument, "abs") => {
                 first().map(|type_| if type_.category == TypeCategory::Complex { real(type_.kind) } else { type_ })?
             }
-            (ResultType::OfArgument, "dot_product" | "matmul") => first()?.wider(others.next()??),
+            (ResultType::OfArgument, "dot_product" | "matmul") => first()?.wider(other_types.next()??),
             // The arguments of these functions have the same category, but compilers accept different kinds.
-            (ResultType::OfArgument, "dim" | "max" | "min" | "mod" | "modulo") => others
-                .fold(first()?, |type_, other| {
-                    type_.wider(other.unwrap_or(ExpressionType { kind: TypeKind::Unknown, ..type_ }))
-                }),
+            (ResultType::OfArgument, "dim" | "max" | "min" | "mod" | "modulo") => {
+                other_types.fold(first()?, |type_, next_type| {
+                    type_.wider(next_type.unwrap_or(ExpressionType { kind: TypeKind::Unknown, ..type_ }))
+                })
+            }
             (ResultType::OfArgument, _) => first()?,
             (ResultType::Other, _) => return None,
         };

@@ -65,8 +65,8 @@ impl UnseenTypes {
 
     /// Adds a component to a type.
     pub(super) fn add(&mut self, id: TypeId, component: TypeComponent) {
-        let at = id.raw().checked_sub(self.first).map(|at| at as usize);
-        if let Some(table) = at.and_then(|at| self.tables.get_mut(at)) {
+        let position = id.raw().checked_sub(self.first).map(|offset| offset as usize);
+        if let Some(table) = position.and_then(|position| self.tables.get_mut(position)) {
             let index = MemberIndex::Component(table.components.len() as u32);
             table.by_name.insert(component.name.clone(), index);
             table.components.push(component);

@@ -26,7 +26,7 @@ impl<'t> EffectCollector<'t> {
         }
         for (position, argument) in last.lists.iter().flat_map(|list| &list.items).enumerate() {
             let names = dummies.iter().map(|(name, _)| name.as_str());
-            let dummy = argument.dummy(position, names, &self.tree.names).and_then(|at| dummies.get(at));
+            let dummy = argument.dummy(position, names, &self.tree.names).and_then(|index| dummies.get(index));
             let effect = dummy.map_or(ArgumentEffect::of_intent(None), |&(_, effect)| effect);
             if let Some(scalar) = self.plain_variable(argument) {
                 self.scalar_argument(scalar, effect);
@@ -97,11 +97,13 @@ impl<'t> EffectCollector<'t> {
         let [part] = procedure.parts.as_slice() else {
             let bound = self.resolved.binding_of(self.tree, self.id, procedure);
             let interface = bound.as_ref().and_then(|bound| self.resolved.interface_of_bound(bound));
-            let all = interface.map_or(Vec::new(), |interface| effects(&interface));
+            let dummy_effects = interface.map_or(Vec::new(), |interface| effects(&interface));
             return match bound.map(|bound| bound.passed.clone()) {
-                Some(PassedObject::First) => all.into_iter().skip(1).collect(),
-                Some(PassedObject::Named(passed)) => all.into_iter().filter(|(name, _)| *name != passed).collect(),
-                Some(PassedObject::Nowhere) | None => all,
+                Some(PassedObject::First) => dummy_effects.into_iter().skip(1).collect(),
+                Some(PassedObject::Named(object_dummy)) => {
+                    dummy_effects.into_iter().filter(|(name, _)| *name != object_dummy).collect()
+                }
+                Some(PassedObject::Nowhere) | None => dummy_effects,
             };
         };
         if let Some(intrinsic) = self.intrinsic(procedure) {
@@ -109,8 +111,8 @@ impl<'t> EffectCollector<'t> {
             return intrinsic.arguments.iter().map(|dummy| (dummy.name.to_owned(), effect(dummy))).collect();
         }
         let Some(symbol) = self.resolved.symbol_at(self.id, part.name.name) else { return Vec::new() };
-        if let Some(known) = (self.known.arguments)(symbol) {
-            return known;
+        if let Some(known_effects) = (self.known.arguments)(symbol) {
+            return known_effects;
         }
         self.resolved.symbol(symbol).kind.interface().map_or(Vec::new(), |interface| effects(interface))
     }

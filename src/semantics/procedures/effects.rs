@@ -19,22 +19,22 @@ use crate::names::{BaseType, PartClass, Resolved, SymbolId, SymbolKind};
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {
-    let known = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
-    effects_knowing(tree, resolved, statements, &known)
+    let known_procedures = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
+    effects_knowing(tree, resolved, statements, &known_procedures)
 }
 
-/// Like [`effects`], but also uses the facts about callees in `known`.
+/// Like [`effects`], but also uses the facts about callees in `known_procedures`.
 pub fn effects_knowing(
     tree: &Tree,
     resolved: &Resolved,
     statements: &[StatementId],
-    known: &KnownProcedures<'_>,
+    known_procedures: &KnownProcedures<'_>,
 ) -> Effects {
     let results = results(tree, resolved, statements);
     let mut collector = EffectCollector {
         tree,
         resolved,
-        known,
+        known: known_procedures,
         id: StatementId::default(),
         position: FlowPosition::default(),
         results,
@@ -75,12 +75,12 @@ fn results(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Vec<
                     DummyArgument::Name(name) => resolved.symbol_at(last, name.name),
                     DummyArgument::Star => None,
                 });
-                let is_given = |&symbol: &SymbolId| {
-                    let of = resolved.symbol(symbol);
-                    let is_structure = of.type_.as_ref().is_some_and(|type_| type_.derived().is_some());
-                    of.shape.is_none() && of.intent != Some(Intent::In) && !is_structure
+                let is_output = |&symbol: &SymbolId| {
+                    let dummy = resolved.symbol(symbol);
+                    let is_structure = dummy.type_.as_ref().is_some_and(|type_| type_.derived().is_some());
+                    dummy.shape.is_none() && dummy.intent != Some(Intent::In) && !is_structure
                 };
-                results.extend(dummies.filter(is_given));
+                results.extend(dummies.filter(is_output));
             }
             continue;
         };
@@ -380,16 +380,16 @@ impl<'t> EffectCollector<'t> {
         scalar_of(self.tree, self.resolved, self.id, reference)
     }
 
-    /// If an expression references a statement function, adds the statement that defines the function to `met`.
-    fn note_statement_function(&self, expression: &Expression, met: &mut Vec<StatementId>) {
+    /// If an expression references a statement function, adds the statement that defines the function to `definitions`.
+    fn note_statement_function(&self, expression: &Expression, definitions: &mut Vec<StatementId>) {
         let ExpressionKind::Reference(reference) = &expression.kind else { return };
         let Some(first) = reference.parts.first().filter(|first| !first.lists.is_empty()) else { return };
         let symbol = self.resolved.symbol_at(self.id, first.name.name);
         if let Some(SymbolKind::StatementFunction { statement }) =
             symbol.map(|symbol| &self.resolved.symbol(symbol).kind)
-            && !met.contains(statement)
+            && !definitions.contains(statement)
         {
-            met.push(*statement);
+            definitions.push(*statement);
         }
     }
 
@@ -460,9 +460,9 @@ impl<'t> EffectCollector<'t> {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::Passed, false),
             ExpressionKind::PercentFunction(_, inner) => self.passed(inner),
-            ExpressionKind::Conditional(branches, otherwise) => {
+            ExpressionKind::Conditional(branches, default_value) => {
                 branches.iter().for_each(|(_, value)| self.passed(value));
-                self.passed(otherwise);
+                self.passed(default_value);
             }
             // These expressions are plain values.
             ExpressionKind::Literal(_)
@@ -506,8 +506,8 @@ impl<'t> EffectCollector<'t> {
             return;
         }
         self.effects.calls.push(self.position);
-        let called = std::mem::take(&mut self.called);
-        for argument in called.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+        let functions = std::mem::take(&mut self.called);
+        for argument in functions.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             if let ArgumentValue::Expression(value) = &argument.value {
                 self.passed(value);
                 walk_subexpressions(value, &mut |inner| self.uses_scalar(inner, false));

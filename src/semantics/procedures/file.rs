@@ -67,7 +67,7 @@ pub struct FileProcedures<'t> {
 impl<'t> FileProcedures<'t> {
     /// Collects the procedures of a tree.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let mut found = FileProcedures {
+        let mut procedures = FileProcedures {
             tree,
             resolved,
             own: own_statements(tree),
@@ -80,20 +80,20 @@ impl<'t> FileProcedures<'t> {
             implicit: OnceCell::new(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
-            let Some(subprogram) = found.subprogram(id) else { continue };
+            let Some(subprogram) = procedures.subprogram(id) else { continue };
             let module = unit.parent.and_then(|host| tree.module_name(host));
             if unit.parent.is_none() || module.is_some() {
-                let named = found.by_name.entry((module, subprogram.name.name));
-                named.and_modify(|several| *several = None).or_insert(Some(id));
+                let entry = procedures.by_name.entry((module, subprogram.name.name));
+                entry.and_modify(|ambiguous_unit| *ambiguous_unit = None).or_insert(Some(id));
             }
-            let around = found.own[id].last().and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
+            let host_scope = procedures.own[id].last().and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
             if unit.parent.is_some()
-                && let Some(symbol) = around.and_then(|around| resolved.find(around, subprogram.name.name))
+                && let Some(symbol) = host_scope.and_then(|host_scope| resolved.find(host_scope, subprogram.name.name))
             {
-                found.by_symbol.entry(symbol).or_insert(id);
+                procedures.by_symbol.entry(symbol).or_insert(id);
             }
         }
-        found
+        procedures
     }
 
     /// Returns the statements of a unit, excluding those of contained units.
@@ -108,10 +108,10 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the procedures that other files may reference, in source order, each with its module (if any) and name.
     pub fn public_procedures(&self) -> Vec<(UnitId, Option<Name>, Name)> {
-        let named = self.by_name.iter().filter_map(|(&(module, name), &unit)| Some((unit?, module, name)));
-        let mut found: Vec<_> = named.collect();
-        found.sort_unstable_by_key(|&(unit, ..)| unit);
-        found
+        let unique_procedures = self.by_name.iter().filter_map(|(&(module, name), &unit)| Some((unit?, module, name)));
+        let mut procedures: Vec<_> = unique_procedures.collect();
+        procedures.sort_unstable_by_key(|&(unit, ..)| unit);
+        procedures
     }
 
     /// Returns a unit's FUNCTION statement, if the unit is a function.
@@ -130,7 +130,7 @@ impl<'t> FileProcedures<'t> {
         let ProcedureLocation::Here(unit) = self.location(symbol)? else { return None };
         let (subprogram, &last) = (self.subprogram(unit)?, self.own[unit].last()?);
         let (tree, resolved) = (self.tree, self.resolved);
-        let described = subprogram.dummies.iter().map(|dummy| match dummy {
+        let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
             DummyArgument::Name(name) => {
                 let symbol = resolved.symbol_at(last, name.name);
                 let is_array = symbol.is_some_and(|symbol| resolved.symbol(symbol).shape.is_some());
@@ -138,7 +138,7 @@ impl<'t> FileProcedures<'t> {
             }
             DummyArgument::Star => ("*", false),
         });
-        Some(described.collect())
+        Some(dummies.collect())
     }
 
     /// Returns the unit of an internal or module procedure of this file, given the procedure's symbol in its host.
@@ -148,20 +148,20 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the location of the procedure that a symbol denotes.
     pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
-        let of = self.resolved.symbol(symbol);
+        let procedure = self.resolved.symbol(symbol);
         // A generic name may also be the name of one of its specific procedures.
-        if let Some(unit) = self.inner(symbol).filter(|_| !matches!(of.kind, SymbolKind::Generic { .. })) {
+        if let Some(unit) = self.inner(symbol).filter(|_| !matches!(procedure.kind, SymbolKind::Generic { .. })) {
             return Some(ProcedureLocation::Here(unit));
         }
         let is_procedure = matches!(
-            of.kind,
+            procedure.kind,
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
         );
         // The actual argument of a dummy procedure is unknown.
-        if of.is_dummy || of.is_pointer || !is_procedure {
+        if procedure.is_dummy || procedure.is_pointer || !is_procedure {
             return None;
         }
-        let is_function = !matches!(of.kind, SymbolKind::Subroutine { .. });
+        let is_function = !matches!(procedure.kind, SymbolKind::Subroutine { .. });
         if let Some(name) = self.external_name(symbol) {
             return self.external(name, is_function);
         }
@@ -171,13 +171,13 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the name of the external procedure that a symbol denotes, or `None` if the symbol is a module procedure.
     pub fn external_name(&self, symbol: SymbolId) -> Option<&'t str> {
-        let of = self.resolved.symbol(symbol);
-        let own = Some(self.tree.names.text(of.name));
-        if !of.use_associated {
-            return own;
+        let procedure = self.resolved.symbol(symbol);
+        let local_name = Some(self.tree.names.text(procedure.name));
+        if !procedure.use_associated {
+            return local_name;
         }
-        match of.kind.interface()?.is_external {
-            true if of.declared.is_some() => own,
+        match procedure.kind.interface()?.is_external {
+            true if procedure.declared.is_some() => local_name,
             true => self.resolved.origin(self.tree, symbol).map(|origin| origin.name),
             false => None,
         }
@@ -201,8 +201,8 @@ impl<'t> FileProcedures<'t> {
     /// Returns the location of a module procedure. All names are in lower case, and `file` is the file that defines the
     /// module.
     pub fn location_in(&self, module: &'t str, file: Option<&'t Path>, name: &'t str) -> Option<ProcedureLocation<'t>> {
-        if let (Some(of), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
-            && let Some(&unit) = self.by_name.get(&(Some(of), name))
+        if let (Some(module_name), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
+            && let Some(&unit) = self.by_name.get(&(Some(module_name), name))
         {
             return unit.map(ProcedureLocation::Here);
         }
@@ -217,16 +217,16 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the file's procedures that a unit references, once per reference.
     pub fn referenced_procedures(&self, unit: UnitId) -> Vec<UnitId> {
-        let mut found = Vec::new();
+        let mut callees = Vec::new();
         for &id in &self.own[unit] {
             walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
                 let is_called = |first: &&Part| access == Access::Called || !first.lists.is_empty();
                 let Some(first) = reference.parts.first().filter(is_called) else { return };
                 let symbol = self.resolved.symbol_at(id, first.name.name);
-                found.extend(symbol.and_then(|symbol| self.location(symbol)?.own_unit()));
+                callees.extend(symbol.and_then(|symbol| self.location(symbol)?.own_unit()));
             });
         }
-        found
+        callees
     }
 
     /// Returns the file's procedures that a reference may call: by name, through a generic name, or through a binding.
@@ -251,18 +251,20 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns whether a unit has internal procedures.
     pub fn has_internal(&self, unit: UnitId) -> bool {
-        let is_internal = |of: &Unit| of.parent == Some(unit) && of.kind != UnitKind::InterfaceBody;
+        let is_internal =
+            |candidate: &Unit| candidate.parent == Some(unit) && candidate.kind != UnitKind::InterfaceBody;
         self.tree.units.iter().any(is_internal)
     }
 
     /// Returns whether a symbol is declared in a unit or one of its constructs, and cannot come from a missing module.
-    pub fn is_local(&self, unit: UnitId, of: &Symbol) -> bool {
-        let is_of_other_unit = matches!(self.resolved.scope_kind(of.scope), ScopeKind::Unit(owner) if owner != unit);
-        !(is_of_other_unit || of.use_associated || of.is_doubtful)
+    pub fn is_local(&self, unit: UnitId, symbol: &Symbol) -> bool {
+        let belongs_to_other_unit =
+            matches!(self.resolved.scope_kind(symbol.scope), ScopeKind::Unit(owner) if owner != unit);
+        !(belongs_to_other_unit || symbol.use_associated || symbol.is_doubtful)
     }
 
     /// Collects the effects of a unit's own statements, with additional knowledge about its callees.
-    pub fn effects_knowing(&self, unit: UnitId, known: &KnownProcedures<'_>) -> Effects {
-        effects_knowing(self.tree, self.resolved, &self.own[unit], known)
+    pub fn effects_knowing(&self, unit: UnitId, known_procedures: &KnownProcedures<'_>) -> Effects {
+        effects_knowing(self.tree, self.resolved, &self.own[unit], known_procedures)
     }
 }

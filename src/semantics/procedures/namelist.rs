@@ -7,18 +7,18 @@ use crate::names::{Resolved, SymbolId, SymbolKind};
 
 /// Returns the namelist group that a statement reads or writes.
 pub fn namelist_read(tree: &Tree, resolved: &Resolved, id: StatementId, transfer: &InputOutput) -> Option<Name> {
-    let named = transfer.control.iter().enumerate().find_map(|(at, control)| {
+    let group = transfer.control.iter().enumerate().find_map(|(position, control)| {
         let value = control.value.as_ref()?;
         let ExpressionKind::Reference(reference) = &value.kind else { return None };
         let name = reference.as_name()?;
         let is_group = match control.keyword {
             Some(keyword) => tree.names.text(keyword.name) == "nml",
-            None => at == 1,
+            None => position == 1,
         };
         is_group.then_some(name.name)
     })?;
-    let symbol = resolved.symbol_at(id, named)?;
-    matches!(resolved.symbol(symbol).kind, SymbolKind::Namelist).then_some(named)
+    let symbol = resolved.symbol_at(id, group)?;
+    matches!(resolved.symbol(symbol).kind, SymbolKind::Namelist).then_some(group)
 }
 
 /// Returns the variables of a namelist group of this file, in order.
@@ -29,15 +29,17 @@ pub fn namelist_symbols(tree: &Tree, resolved: &Resolved, id: StatementId, group
 /// Like [`namelist_symbols`], but also returns the position of each variable in its NAMELIST statement.
 pub fn namelist_members(tree: &Tree, resolved: &Resolved, id: StatementId, group: Name) -> Vec<(SymbolId, Span)> {
     let symbol = resolved.symbol_at(id, group);
-    let mut found = Vec::new();
-    for (other, statement) in tree.statements.iter_enumerated() {
+    let mut variables = Vec::new();
+    for (statement_id, statement) in tree.statements.iter_enumerated() {
         let StatementKind::Namelist(groups) = &statement.kind else { continue };
-        for of in groups.iter().filter(|of| of.name.is_some_and(|name| name.name == group)) {
-            if resolved.symbol_at(other, group) == symbol {
-                let members = of.entities.iter().map(|entity| entity.name);
-                found.extend(members.filter_map(|member| Some((resolved.symbol_at(other, member.name)?, member.span))));
+        for declaration in groups.iter().filter(|declaration| declaration.name.is_some_and(|name| name.name == group)) {
+            if resolved.symbol_at(statement_id, group) == symbol {
+                let members = declaration.entities.iter().map(|entity| entity.name);
+                variables.extend(
+                    members.filter_map(|member| Some((resolved.symbol_at(statement_id, member.name)?, member.span))),
+                );
             }
         }
     }
-    found
+    variables
 }

@@ -24,22 +24,23 @@ impl FileProcedures<'_> {
     /// Returns the non-local scalars that the given procedures and their callees in this file define and use. Only
     /// scalars that are visible under the same names at `statement` are included.
     fn nonlocal_scalars(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalScalars {
-        let mut all = NonlocalScalars::default();
+        let mut scalars = NonlocalScalars::default();
         for unit in self.with_callees(procedures) {
-            let own = self.own_nonlocal_scalars(unit);
-            all.defined.extend(own.defined.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
-            all.used.extend(own.used.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
+            let unit_scalars = self.own_nonlocal_scalars(unit);
+            scalars.defined.extend(unit_scalars.defined.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
+            scalars.used.extend(unit_scalars.used.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
         }
-        all
+        scalars
     }
 
     /// Returns the given procedures with their direct and indirect callees in this file.
     pub fn with_callees(&self, mut pending: Vec<UnitId>) -> BTreeSet<UnitId> {
-        let mut met: BTreeSet<UnitId> = pending.iter().copied().collect();
+        let mut visited: BTreeSet<UnitId> = pending.iter().copied().collect();
         while let Some(unit) = pending.pop() {
-            pending.extend(self.callees(unit).iter().map(|&(_, callee)| callee).filter(|&callee| met.insert(callee)));
+            pending
+                .extend(self.callees(unit).iter().map(|&(_, callee)| callee).filter(|&callee| visited.insert(callee)));
         }
-        met
+        visited
     }
 
     /// Given a callee's non-local variable, returns the variable with the same name at `statement`, if both may be the
@@ -53,18 +54,22 @@ impl FileProcedures<'_> {
     /// Returns the file's procedures that the statement at a position may reference.
     pub fn callees_at(&self, unit: UnitId, position: FlowPosition) -> Vec<UnitId> {
         let callees = self.callees(unit);
-        let from_there = &callees[callees.partition_point(|&(at, _)| at < position)..];
-        from_there.iter().take_while(|&&(at, _)| at == position).map(|&(_, callee)| callee).collect()
+        let later_callees = &callees[callees.partition_point(|&(call_position, _)| call_position < position)..];
+        later_callees
+            .iter()
+            .take_while(|&&(call_position, _)| call_position == position)
+            .map(|&(_, callee)| callee)
+            .collect()
     }
 
     /// Extends the effects of a unit with the non-local scalars that its callees define and use.
     pub fn with_nonlocal_effects(&self, unit: UnitId, mut effects: Effects) -> Effects {
         let mut is_sorted = true;
-        for callees in self.callees(unit).chunk_by(|one, next| one.0 == next.0) {
+        for callees in self.callees(unit).chunk_by(|previous, next| previous.0 == next.0) {
             let (position, procedures) = (callees[0].0, callees.iter().map(|&(_, callee)| callee).collect());
             let statement = self.statements(unit)[position.index()];
-            let NonlocalScalars { defined, used } = self.nonlocal_scalars(statement, procedures);
-            if defined.is_empty() && used.is_empty() {
+            let NonlocalScalars { defined, used: used_scalars } = self.nonlocal_scalars(statement, procedures);
+            if defined.is_empty() && used_scalars.is_empty() {
                 continue;
             }
             is_sorted = false;
@@ -75,7 +80,7 @@ impl FileProcedures<'_> {
                     let kind = DefinitionKind::Called;
                     effects.definitions.push(Definition { position, variable, kind, kills: false });
                 }
-                if used.contains(&symbol) {
+                if used_scalars.contains(&symbol) {
                     effects.uses.push(Use { position, variable, flows: true });
                 }
             }
@@ -89,15 +94,15 @@ impl FileProcedures<'_> {
     /// Returns the file's procedures that a unit may reference, in order, each with the position of the reference.
     fn callees(&self, unit: UnitId) -> &[(FlowPosition, UnitId)] {
         let find = || {
-            let mut found = Vec::new();
+            let mut callees = Vec::new();
             for (position, &id) in (0..).map(FlowPosition::new).zip(self.statements(unit)) {
                 walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
                     if access == Access::Called || reference.parts.last().is_some_and(|last| !last.lists.is_empty()) {
-                        found.extend(self.candidates(id, reference).into_iter().map(|callee| (position, callee)));
+                        callees.extend(self.candidates(id, reference).into_iter().map(|callee| (position, callee)));
                     }
                 });
             }
-            found
+            callees
         };
         // A procedure that is alone in its file has no callee there.
         if self.tree.units.len() > 1 { self.callees[unit].get_or_init(find) } else { &[] }
@@ -115,12 +120,20 @@ impl FileProcedures<'_> {
             let effects = self.effects(unit);
             let is_nonlocal = |symbol: &SymbolId| self.is_nonlocal(unit, *symbol);
             // Possible changes to function arguments are ignored: they are rare, and no value flows through them.
-            let is_evident =
-                |one: &&Definition| one.kills || !matches!(one.kind, DefinitionKind::Passed | DefinitionKind::Other);
-            let defined =
-                effects.definitions.iter().filter(is_evident).map(|one| effects.variables.symbol(one.variable));
-            let used = effects.uses.iter().filter(|one| one.flows).map(|one| effects.variables.symbol(one.variable));
-            NonlocalScalars { defined: defined.filter(is_nonlocal).collect(), used: used.filter(is_nonlocal).collect() }
+            let is_evident = |definition: &&Definition| {
+                definition.kills || !matches!(definition.kind, DefinitionKind::Passed | DefinitionKind::Other)
+            };
+            let defined = effects
+                .definitions
+                .iter()
+                .filter(is_evident)
+                .map(|definition| effects.variables.symbol(definition.variable));
+            let used_scalars =
+                effects.uses.iter().filter(|usage| usage.flows).map(|usage| effects.variables.symbol(usage.variable));
+            NonlocalScalars {
+                defined: defined.filter(is_nonlocal).collect(),
+                used: used_scalars.filter(is_nonlocal).collect(),
+            }
         })
     }
 
@@ -135,7 +148,10 @@ impl FileProcedures<'_> {
                         && let Some((first, components)) = reference.parts.split_first()
                         && let Some(symbol) = resolved.symbol_at(id, first.name.name)
                         && self.is_nonlocal(unit, symbol)
-                        && resolved.classify(tree, id, reference).iter().any(|of| matches!(of, PartClass::Array { .. }))
+                        && resolved
+                            .classify(tree, id, reference)
+                            .iter()
+                            .any(|class| matches!(class, PartClass::Array { .. }))
                     {
                         arrays.insert((symbol, components.iter().map(|part| part.name.name).collect()));
                     }

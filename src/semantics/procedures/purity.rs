@@ -29,15 +29,15 @@ impl FileProcedures<'_> {
     /// whatever its callees do.
     fn purity_references(&self, unit: UnitId) -> Option<Vec<UnitId>> {
         let subprogram = self.function(unit)?;
-        let found = RefCell::new(Vec::new());
+        let callees = RefCell::new(Vec::new());
         let note = |symbol: SymbolId| {
             let Some(ProcedureLocation::Here(unit)) = self.location(symbol) else { return false };
-            found.borrow_mut().push(unit);
+            callees.borrow_mut().push(unit);
             true
         };
         let effects = self.effects_knowing(unit, &KnownProcedures { changes_nothing: &note, arguments: &|_| None });
         let effects = self.with_implicit_effects(unit, effects);
-        self.is_without_side_effects(subprogram, unit, &effects).then(|| found.into_inner())
+        self.is_without_side_effects(subprogram, unit, &effects).then(|| callees.into_inner())
     }
 
     /// Returns whether a function is PURE or evidently could be: it changes only its own variables and calls only
@@ -49,13 +49,18 @@ impl FileProcedures<'_> {
         if subprogram.is_pure() {
             return true;
         }
-        let is_own = |symbol: SymbolId| {
-            let of = self.resolved.symbol(symbol);
-            self.is_local(unit, of) && !(of.is_dummy || of.in_common || of.is_saved || of.equivalenced || of.is_pointer)
+        let is_own_variable = |symbol: SymbolId| {
+            let variable = self.resolved.symbol(symbol);
+            self.is_local(unit, variable)
+                && !(variable.is_dummy
+                    || variable.in_common
+                    || variable.is_saved
+                    || variable.equivalenced
+                    || variable.is_pointer)
         };
         effects.calls.is_empty()
             && !effects.has_implicit_call()
-            && effects.changes.iter().all(|&(symbol, _)| is_own(symbol))
+            && effects.changes.iter().all(|&(symbol, _)| is_own_variable(symbol))
     }
 
     /// Returns whether a function's own statements, ignoring its callees, are free of side effects.
@@ -70,10 +75,10 @@ impl FileProcedures<'_> {
     /// Returns the effects of each internal procedure. Module procedures are not included.
     pub fn internal_effects(&self) -> BTreeMap<UnitId, Effects> {
         let is_internal = |unit: &UnitId| {
-            let of = &self.tree.units[*unit];
-            let host = of.parent.map(|host| self.tree.units[host].kind);
+            let procedure = &self.tree.units[*unit];
+            let host = procedure.parent.map(|host| self.tree.units[host].kind);
             host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule))
-                && of.kind != UnitKind::InterfaceBody
+                && procedure.kind != UnitKind::InterfaceBody
         };
         let internal = self.tree.units.indices().filter(is_internal);
         internal.map(|unit| (unit, self.effects(unit))).collect()
@@ -81,19 +86,22 @@ impl FileProcedures<'_> {
 
     /// Returns the effects of a unit's own statements, and its implicit effects.
     pub fn effects(&self, unit: UnitId) -> Effects {
-        let known = KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None };
-        self.with_implicit_effects(unit, self.effects_knowing(unit, &known))
+        let known_procedures =
+            KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None };
+        self.with_implicit_effects(unit, self.effects_knowing(unit, &known_procedures))
     }
 
     /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.
     pub fn changed_by_internal(&self, internal: &BTreeMap<UnitId, Effects>) -> BTreeSet<SymbolId> {
-        let of_host = |unit: UnitId, symbol: SymbolId| {
+        let is_host_variable = |unit: UnitId, symbol: SymbolId| {
             let scope = self.resolved.scope_kind(self.resolved.symbol(symbol).scope);
             matches!(scope, ScopeKind::Unit(owner) if owner != unit)
         };
         let mut changed = BTreeSet::new();
         for (&unit, effects) in internal {
-            changed.extend(effects.changes.iter().map(|&(symbol, _)| symbol).filter(|&symbol| of_host(unit, symbol)));
+            changed.extend(
+                effects.changes.iter().map(|&(symbol, _)| symbol).filter(|&symbol| is_host_variable(unit, symbol)),
+            );
         }
         changed
     }

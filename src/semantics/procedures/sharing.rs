@@ -47,6 +47,6 @@ pub fn common_members(tree: &Tree, block: Name) -> impl Iterator<Item = Name> + 
     let groups = tree.statements.iter().flat_map(|statement| {
         if let StatementKind::Common(groups) = &statement.kind { groups.as_slice() } else { &[] }
     });
-    let named = groups.filter(move |group| group.name.is_some_and(|name| name.name == block));
-    named.flat_map(|group| &group.entities).map(|entity| entity.name.name)
+    let block_groups = groups.filter(move |group| group.name.is_some_and(|name| name.name == block));
+    block_groups.flat_map(|group| &group.entities).map(|entity| entity.name.name)
 }

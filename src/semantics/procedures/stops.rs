@@ -17,7 +17,7 @@ const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,noth
 
 /// Returns whether a message has a word from a list.
 fn has_word(message: &str, list: &str) -> bool {
-    let words = message.split(|it: char| !it.is_ascii_alphabetic()).filter(|word| !word.is_empty());
+    let words = message.split(|character: char| !character.is_ascii_alphabetic()).filter(|word| !word.is_empty());
     let text = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_ascii_lowercase());
     list.split(',').any(|word| text.contains(&format!(" {word}")))
 }
@@ -40,17 +40,18 @@ pub struct StopReport {
 }
 
 impl StopReport {
-    /// Finds the statements that print messages and clean up just before a STOP. `own` holds the statements of the
+    /// Finds the statements that print messages and clean up just before a STOP. `statements` holds the statements of the
     /// STOP's unit in order.
-    pub fn new(tree: &Tree, own: &[StatementId], stop: StatementId) -> Self {
-        let end = own.partition_point(|&other| other < stop);
-        let start = start_of_report(tree, own, end);
-        let is_choice =
-            |it: ConstructId| matches!(tree.constructs[it].kind, ConstructKind::If | ConstructKind::SelectCase);
+    pub fn new(tree: &Tree, statements: &[StatementId], stop: StatementId) -> Self {
+        let end = statements.partition_point(|&statement| statement < stop);
+        let start = start_of_report(tree, statements, end);
+        let is_choice = |construct: ConstructId| {
+            matches!(tree.constructs[construct].kind, ConstructKind::If | ConstructKind::SelectCase)
+        };
         let is_exceptional = matches!(tree.statements[stop].kind, StatementKind::If { .. })
             || tree.construct_of[stop].is_some_and(is_choice)
             || tree.unit_of[stop].is_none_or(|unit| tree.units[unit].kind != UnitKind::MainProgram);
-        StopReport { start, message: printed(tree, &own[start..end]), is_exceptional }
+        StopReport { start, message: printed(tree, &statements[start..end]), is_exceptional }
     }
 
     /// Returns whether the STOP follows an error message and is also either conditional or in a subprogram.
@@ -80,28 +81,31 @@ pub fn literal_text(tree: &Tree, expression: &Expression) -> Option<String> {
 
 /// Returns the index at which the report before a STOP starts. The report is the run of statements in the STOP's block
 /// that only print and clean up.
-fn start_of_report(tree: &Tree, own: &[StatementId], stop: usize) -> usize {
-    let is_logical_if = |at: usize| matches!(tree.statements[own[at]].kind, StatementKind::If { .. });
-    let headers = tree.construct_of[own[stop]].map_or(&[][..], |it| &tree.constructs[it].headers);
-    let (mut start, mut at) = (stop, stop);
-    while at > stop.saturating_sub(MAX_REPORT) && tree.statements[own[at]].label.is_none() {
-        at -= 1;
-        let id = own[at];
-        let is_nested = tree.construct_of[id] != tree.construct_of[own[stop]];
+fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usize {
+    let is_logical_if = |index: usize| matches!(tree.statements[statements[index]].kind, StatementKind::If { .. });
+    let headers = tree.construct_of[statements[stop]].map_or(&[][..], |construct| &tree.constructs[construct].headers);
+    let (mut start, mut index) = (stop, stop);
+    while index > stop.saturating_sub(MAX_REPORT) && tree.statements[statements[index]].label.is_none() {
+        index -= 1;
+        let id = statements[index];
+        let is_nested = tree.construct_of[id] != tree.construct_of[statements[stop]];
         let kind = tree.statements[id].kind.executed();
-        let is_output = matches!(kind, StatementKind::InputOutput(it) if !it.operation.is_input());
-        let is_boundary = tree.construct_of[id]
-            .is_some_and(|it| tree.constructs[it].end == Some(id) || tree.constructs[it].headers.first() == Some(&id));
+        let is_output = matches!(kind, StatementKind::InputOutput(transfer) if !transfer.operation.is_input());
+        let is_boundary = tree.construct_of[id].is_some_and(|construct| {
+            tree.constructs[construct].end == Some(id) || tree.constructs[construct].headers.first() == Some(&id)
+        });
         let reports = is_output || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue);
-        if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(at) {
+        if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(index) {
             break;
         }
         if !(reports || is_nested && is_boundary) {
             break;
         }
         // A nested construct counts only as a whole, because it may have a STOP of its own.
-        if !is_nested || is_boundary && tree.construct_of[id].is_some_and(|it| tree.constructs[it].end != Some(id)) {
-            start = at;
+        if !is_nested
+            || is_boundary && tree.construct_of[id].is_some_and(|construct| tree.constructs[construct].end != Some(id))
+        {
+            start = index;
         }
     }
     start
@@ -117,7 +121,10 @@ fn printed(tree: &Tree, statements: &[StatementId]) -> String {
         {
             output.items.iter().for_each(|item| add_literals(tree, item, &mut texts));
         } else if let StatementKind::Call { procedure } = kind {
-            procedure.arguments().filter_map(|it| it.expression()).for_each(|it| add_literals(tree, it, &mut texts));
+            procedure
+                .arguments()
+                .filter_map(|argument| argument.expression())
+                .for_each(|argument| add_literals(tree, argument, &mut texts));
         }
     }
     texts.iter().flat_map(|text| text.split_whitespace()).collect::<Vec<_>>().join(" ")

@@ -55,55 +55,62 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         references: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
     ) -> V {
-        if let Some(known) = self.known(key) {
-            return known;
+        if let Some(cached_summary) = self.known(key) {
+            return cached_summary;
         }
         let mut path: Vec<PendingKey<K>> = Vec::new();
         // The keys that may still be in a cycle with a key on the path, in the order of discovery.
         let mut open: Vec<K> = Vec::new();
-        let mut places: FxHashMap<K, usize> = FxHashMap::default();
+        let mut stack_positions: FxHashMap<K, usize> = FxHashMap::default();
         let mut next = Some(key);
         loop {
             if let Some(key) = next.take() {
                 match references(key) {
                     Dependencies::None(summary) => self.note(key, summary),
                     Dependencies::To(references) => {
-                        let place = open.len();
+                        let stack_position = open.len();
                         open.push(key);
-                        places.insert(key, place);
-                        path.push(PendingKey { key, references, seen: 0, place, first: place, is_in_cycle: false });
+                        stack_positions.insert(key, stack_position);
+                        path.push(PendingKey {
+                            key,
+                            references,
+                            seen: 0,
+                            place: stack_position,
+                            first: stack_position,
+                            is_in_cycle: false,
+                        });
                     }
                 }
             }
             let Some(step) = path.last_mut() else { break };
             if let Some(&referenced) = step.references.get(step.seen) {
                 step.seen += 1;
-                match places.get(&referenced) {
-                    Some(&place) => {
-                        step.is_in_cycle |= place == step.place;
-                        step.first = step.first.min(place);
+                match stack_positions.get(&referenced) {
+                    Some(&stack_position) => {
+                        step.is_in_cycle |= stack_position == step.place;
+                        step.first = step.first.min(stack_position);
                     }
                     None if self.known(referenced).is_none() => next = Some(referenced),
                     None => {}
                 }
                 continue;
             }
-            let Some(done) = path.pop() else { break };
-            if done.first < done.place {
+            let Some(finished_step) = path.pop() else { break };
+            if finished_step.first < finished_step.place {
                 if let Some(above) = path.last_mut() {
-                    above.first = above.first.min(done.first);
+                    above.first = above.first.min(finished_step.first);
                 }
                 continue;
             }
             // All keys that lead back to this key come after it.
-            let cycle = open.split_off(done.place);
+            let cycle = open.split_off(finished_step.place);
             for &key in &cycle {
-                places.remove(&key);
+                stack_positions.remove(&key);
                 self.note(key, conservative.clone());
             }
-            if cycle.len() == 1 && !done.is_in_cycle {
-                let summary = summarise(done.key, &done.references);
-                self.note(done.key, summary);
+            if cycle.len() == 1 && !finished_step.is_in_cycle {
+                let summary = summarise(finished_step.key, &finished_step.references);
+                self.note(finished_step.key, summary);
             }
         }
         self.known(key).unwrap_or_else(|| conservative.clone())
@@ -125,40 +132,40 @@ mod tests {
     use super::*;
 
     /// Requests summaries for a graph. A key's summary is its number of paths to a leaf, or `None` in a cycle.
-    fn ways(graph: &[Vec<usize>], asked: &[usize]) -> (Vec<Option<u64>>, usize) {
+    fn ways(graph: &[Vec<usize>], requested_keys: &[usize]) -> (Vec<Option<u64>>, usize) {
         let summaries = Summaries::default();
-        let made = Cell::new(0);
+        let computations = Cell::new(0);
         fn get(
             summaries: &Summaries<usize, Option<u64>>,
             graph: &[Vec<usize>],
-            made: &Cell<usize>,
+            computations: &Cell<usize>,
             key: usize,
         ) -> Option<u64> {
             let references = |key: usize| match graph[key].as_slice() {
                 [] => Dependencies::None(Some(1)),
-                all => Dependencies::To(all.to_vec()),
+                successors => Dependencies::To(successors.to_vec()),
             };
             let summarise = |_, references: &[usize]| {
-                made.set(made.get() + 1);
-                let of = |&other: &usize| get(summaries, graph, made, other);
-                Some(references.iter().filter_map(of).fold(0, u64::saturating_add))
+                computations.set(computations.get() + 1);
+                let summary_of = |&successor: &usize| get(summaries, graph, computations, successor);
+                Some(references.iter().filter_map(summary_of).fold(0, u64::saturating_add))
             };
             summaries.get(key, &None, references, summarise)
         }
-        for &key in asked {
-            let _ = get(&summaries, graph, &made, key);
+        for &key in requested_keys {
+            let _ = get(&summaries, graph, &computations, key);
         }
-        let all = (0..graph.len()).map(|key| get(&summaries, graph, &made, key)).collect();
-        (all, made.get())
+        let path_counts = (0..graph.len()).map(|key| get(&summaries, graph, &computations, key)).collect();
+        (path_counts, computations.get())
     }
 
     #[test]
     fn each_summary_is_made_once_however_long_the_chain() {
         let count = 100_000;
         let graph: Vec<Vec<usize>> = (0..count).map(|key| if key == 0 { vec![] } else { vec![key - 1; 2] }).collect();
-        let (found, made) = ways(&graph, &[count - 1]);
-        assert_eq!((found[0], found[3], found[count - 1]), (Some(1), Some(8), Some(u64::MAX)));
-        assert_eq!(made, count - 1);
+        let (path_counts, computations) = ways(&graph, &[count - 1]);
+        assert_eq!((path_counts[0], path_counts[3], path_counts[count - 1]), (Some(1), Some(8), Some(u64::MAX)));
+        assert_eq!(computations, count - 1);
     }
 
     #[test]

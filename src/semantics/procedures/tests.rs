@@ -33,8 +33,8 @@ impl Case {
 
     /// The variables that the statement may change.
     fn changes(&self) -> Vec<&str> {
-        let here = self.effects.changes.iter().filter(|(_, position)| *position == self.position);
-        let mut names: Vec<&str> = here.map(|&(symbol, _)| self.name(symbol)).collect();
+        let changes = self.effects.changes.iter().filter(|(_, position)| *position == self.position);
+        let mut names: Vec<&str> = changes.map(|&(symbol, _)| self.name(symbol)).collect();
         names.sort_unstable();
         names.dedup();
         names
@@ -42,8 +42,12 @@ impl Case {
 
     /// The scalars that the statement certainly defines.
     fn kills(&self) -> Vec<&str> {
-        let here = self.effects.definitions.iter().filter(|one| one.position == self.position && one.kills);
-        here.map(|one| self.name(self.effects.variables.symbol(one.variable))).collect()
+        let definitions = self
+            .effects
+            .definitions
+            .iter()
+            .filter(|definition| definition.position == self.position && definition.kills);
+        definitions.map(|definition| self.name(self.effects.variables.symbol(definition.variable))).collect()
     }
 
     fn calls(&self) -> bool {

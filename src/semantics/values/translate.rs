@@ -85,12 +85,13 @@ fn arithmetic(values: &mut dyn Translator, operations: &Operations) -> Option<Te
     ];
     // Only `**` groups from right to left.
     if operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Power) {
-        let operands: Vec<Term> = operations.operands().map(|one| values.operand(one)).collect::<Option<_>>()?;
+        let operands: Vec<Term> =
+            operations.operands().map(|operand| values.operand(operand)).collect::<Option<_>>()?;
         return operands.iter().try_rfold(constant(1), |exponent, base| power(base, &exponent));
     }
     let mut result = values.operand(&operations.first)?;
     for (operator, operand) in &operations.rest {
-        let (_, apply) = OPERATORS.iter().find(|(known, _)| known == operator)?;
+        let (_, apply) = OPERATORS.iter().find(|(candidate, _)| candidate == operator)?;
         result = apply(&result, &values.operand(operand)?)?;
     }
     Some(result)
@@ -116,15 +117,15 @@ pub fn intrinsic_term(
     let names = &values.expression_context().tree.names;
     let argument = |position| list.items[function.actual(position, list, names)?].expression();
     let [first, second, third] = [0, 1, 2].map(argument);
-    let all = || list.items.iter().filter_map(|item| item.expression()).collect::<Vec<_>>();
+    let all_arguments = || list.items.iter().filter_map(|item| item.expression()).collect::<Vec<_>>();
     match function.evaluation? {
-        Evaluation::Maximum => maximum(operands(values, &all())?),
-        Evaluation::Minimum => minimum(operands(values, &all())?),
+        Evaluation::Maximum => maximum(operands(values, &all_arguments())?),
+        Evaluation::Minimum => minimum(operands(values, &all_arguments())?),
         Evaluation::Magnitude => absolute(operands(values, &[first?])?.pop()?),
         // A conversion to another kind preserves every value that fits.
         Evaluation::Integer => operands(values, &[first?])?.pop(),
-        Evaluation::Remainder => operand_pair(values, first?, second?).and_then(|(a, p)| remainder(&a, &p)),
-        Evaluation::Modulo => operand_pair(values, first?, second?).and_then(|(a, p)| modulo(&a, &p)),
+        Evaluation::Remainder => operand_pair(values, first?, second?).and_then(|(a, divisor)| remainder(&a, &divisor)),
+        Evaluation::Modulo => operand_pair(values, first?, second?).and_then(|(a, divisor)| modulo(&a, &divisor)),
         Evaluation::PositiveDifference => {
             let (left, right) = operand_pair(values, first?, second?)?;
             maximum(vec![constant(0), difference(&left, &right)?])
@@ -208,9 +209,9 @@ fn logical_operations(values: &mut dyn Translator, operations: &Operations) -> O
         [(BinaryOperator::Or, _), ..] => Some(Condition::any(parts())),
         [(operator @ (BinaryOperator::Equivalent | BinaryOperator::NotEquivalent), _)] => {
             let parts = parts();
-            let neither = Condition::all(parts.iter().map(Condition::not));
-            let same = Condition::any([Condition::all(parts), neither]);
-            Some(if *operator == BinaryOperator::Equivalent { same } else { same.not() })
+            let both_false = Condition::all(parts.iter().map(Condition::not));
+            let equivalence = Condition::any([Condition::all(parts), both_false]);
+            Some(if *operator == BinaryOperator::Equivalent { equivalence } else { equivalence.not() })
         }
         [(operator, right)] if operator.is_relational() => comparison(values, &operations.first, *operator, right),
         _ => None,

@@ -55,17 +55,17 @@ impl<'d> NamelistDocument<'d> {
     /// declaration of its group.
     pub(crate) fn declarations(&self, position: Position, files: &Files) -> Vec<PlaceOfFile> {
         let Some((_, path)) = self.name_at(position) else { return Vec::new() };
-        let mut found = Vec::new();
+        let mut locations = Vec::new();
         for group in self.groups(&path) {
             let declaration = match NamelistEntity::find(group, &path[1..]) {
                 Some(NamelistEntity::Member(GroupMember { declaration: Some(declaration), .. })) => declaration,
                 Some(_) => &group.declaration,
                 None => continue,
             };
-            found.extend(place_of(declaration, files));
+            locations.extend(place_of(declaration, files));
         }
-        found.dedup();
-        found
+        locations.dedup();
+        locations
     }
 
     /// Returns the range of the name at a position, and the names that lead to it: `["run", "grid", "nx"]` for

@@ -18,12 +18,13 @@ pub(super) struct CursorName {
 /// Returns the name at a byte offset, or `None` in a value, in a comment and between groups.
 pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     let end = offset + text[offset..].iter().take_while(|&&byte| is_name_byte(byte)).count();
-    let line_start = text[..offset].iter().rposition(|&byte| byte == b'\n').map_or(0, |at| at + 1);
+    let line_start = text[..offset].iter().rposition(|&byte| byte == b'\n').map_or(0, |newline| newline + 1);
     let (mut before, name) = split_name(&text[line_start..end]);
     let range = end - name.len()..end;
     let mut path = vec![name];
     let outline = NamelistOutline::new(text);
-    if matches!(before.trim_ascii_start(), b"&" | b"$") || outline.groups.iter().any(|it| it.name.range == range) {
+    if matches!(before.trim_ascii_start(), b"&" | b"$") || outline.groups.iter().any(|group| group.name.range == range)
+    {
         return Some(CursorName { range, path });
     }
     let group = outline.groups.iter().find(|group| body(group).contains(&offset))?;
@@ -51,7 +52,7 @@ fn body(group: &OutlineGroup) -> Range<usize> {
 
 /// Splits off the name at the end of `text`, in lower case. A leading `$` begins a group and is not part of its name.
 fn split_name(text: &[u8]) -> (&[u8], String) {
-    let mut start = text.iter().rposition(|&byte| !is_name_byte(byte)).map_or(0, |at| at + 1);
+    let mut start = text.iter().rposition(|&byte| !is_name_byte(byte)).map_or(0, |position| position + 1);
     start += usize::from(text.get(start) == Some(&b'$'));
     (&text[..start], String::from_utf8_lossy(&text[start..]).to_ascii_lowercase())
 }
@@ -59,7 +60,7 @@ fn split_name(text: &[u8]) -> (&[u8], String) {
 /// Removes a list of subscripts from the end of `text`.
 fn without_subscripts(text: &[u8]) -> &[u8] {
     let opening = text.iter().rposition(|&byte| byte == b'(').filter(|_| text.ends_with(b")"));
-    opening.map_or(text, |at| &text[..at])
+    opening.map_or(text, |position| &text[..position])
 }
 
 /// Returns whether `line`, the text of a line up to the cursor, ends inside a string or a comment.

@@ -18,8 +18,9 @@ pub(super) fn member_text(member: &GroupMember) -> String {
     if !member.comment.is_empty() {
         paragraphs.push(escaped(&member.comment));
     }
-    if let Some(used) = &member.required_by {
-        paragraphs.push(format!("A value is required: there is no default, and {} uses it.", file_and_line(used)));
+    if let Some(use_location) = &member.required_by {
+        paragraphs
+            .push(format!("A value is required: there is no default, and {} uses it.", file_and_line(use_location)));
     }
     if !member.conditions.is_empty() {
         paragraphs.push(format!("The program requires:\n\n```fortran\n{}\n```", member.conditions.join("\n")));

@@ -17,8 +17,8 @@ impl SymbolicUnit<'_> {
     /// of entry values. Call this after symbolic execution of the unit.
     pub(super) fn allocations(&mut self) -> Vec<CalleeAllocation> {
         let exits = self.exits.paths.clone();
-        let Some(((_, first), others)) = exits.split_first() else { return Vec::new() };
-        let mut found = Vec::new();
+        let Some(((_, first), other_exits)) = exits.split_first() else { return Vec::new() };
+        let mut allocations = Vec::new();
         for key in &self.code.mentioned.keys {
             let variable = self.code.resolved.symbol(key.symbol);
             let is_in_result = variable.is_result && !key.components.is_empty() && !self.code.is_shared(key.symbol);
@@ -28,25 +28,25 @@ impl SymbolicUnit<'_> {
                 continue;
             }
             let Some(Some(dimensions)) = self.changed_shape(first, key) else { continue };
-            let bounds = dimensions.iter().map(|it| Some((it.lower.clone(), it.upper.clone()?)));
+            let bounds = dimensions.iter().map(|dimension| Some((dimension.lower.clone(), dimension.upper.clone()?)));
             let Some(bounds) = bounds.collect::<Option<Vec<_>>>() else { continue };
-            let mut is_of_entry =
+            let mut uses_only_entry_values =
                 |term: &Term| self.store.is_of_entry(&Condition::compare(Relation::NotNegative, term.clone()));
-            if !bounds.iter().all(|(lower, upper)| is_of_entry(lower) && is_of_entry(upper)) {
+            if !bounds.iter().all(|(lower, upper)| uses_only_entry_values(lower) && uses_only_entry_values(upper)) {
                 continue;
             }
             let root = self.code.root(key.symbol);
             if (is_in_result || root != EntryVariable::Local)
-                && others
+                && other_exits
                     .iter()
-                    .all(|(_, other)| self.changed_shape(other, key).flatten().as_ref() == Some(&dimensions))
+                    .all(|(_, exit_state)| self.changed_shape(exit_state, key).flatten().as_ref() == Some(&dimensions))
             {
                 let components =
                     key.components.iter().map(|&name| self.code.tree.names.text(name).to_owned()).collect();
-                found.push(CalleeAllocation { root, components, bounds });
+                allocations.push(CalleeAllocation { root, components, bounds });
             }
         }
-        found
+        allocations
     }
 
     /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated, or a
@@ -55,7 +55,7 @@ impl SymbolicUnit<'_> {
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         kind: &StatementKind,
     ) -> Option<()> {
@@ -67,15 +67,19 @@ impl SymbolicUnit<'_> {
             (calls.all.iter().find(|call| !call.site.is_function)?, None)
         };
         let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
-        let mut point = self.point(before, at, id);
+        let mut point = self.point(before, execution, id);
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
-            let whole = |it: &Reference| point.unit.code.key_of(id, it).filter(|_| it.arguments().next().is_none());
+            let whole_object_key = |reference: &Reference| {
+                point.unit.code.key_of(id, reference).filter(|_| reference.arguments().next().is_none())
+            };
             let object = match root {
-                EntryVariable::Local => result.and_then(whole),
+                EntryVariable::Local => result.and_then(whole_object_key),
                 // The assignment may replace any other array.
                 _ if result.is_some() => None,
-                EntryVariable::Dummy(position) => binding.actual(*position).and_then(as_reference).and_then(whole),
+                EntryVariable::Dummy(position) => {
+                    binding.actual(*position).and_then(as_reference).and_then(whole_object_key)
+                }
                 EntryVariable::Global(name) => {
                     point.unit.code.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
                 }

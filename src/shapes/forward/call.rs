@@ -30,7 +30,7 @@ impl<'c> CallSubstitution<'c> {
     pub fn new(callee: &'c ProcedureSummary, site: &'c CallSite<'_>) -> Self {
         let mut actual = vec![None; callee.dummies.len()];
         for (argument, position) in site.arguments.iter().zip(callee.positions(site)) {
-            if let Some(slot) = position.and_then(|at| actual.get_mut(at)) {
+            if let Some(slot) = position.and_then(|index| actual.get_mut(index)) {
                 *slot = argument.expression();
             }
         }
@@ -44,18 +44,18 @@ impl<'c> CallSubstitution<'c> {
 
     /// Translates a term of the callee into the caller's terms.
     pub fn term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
-        let mut places = Vec::new();
-        camfort_math::symbolic::places_of(term, &mut places);
-        self.bind(point, places)?;
-        substitute(term, &|place| self.terms.get(&place).cloned())
+        let mut variables = Vec::new();
+        camfort_math::symbolic::places_of(term, &mut variables);
+        self.bind(point, variables)?;
+        substitute(term, &|variable| self.terms.get(&variable).cloned())
     }
 
     /// Translates a condition of the callee into the caller's terms.
     pub fn condition(&mut self, point: &mut Point<'_, '_>, condition: &Condition) -> Option<Condition> {
-        let mut places = Vec::new();
-        condition.places(&mut places);
-        self.bind(point, places)?;
-        condition.substitute(&|place| self.terms.get(&place).cloned())
+        let mut variables = Vec::new();
+        condition.places(&mut variables);
+        self.bind(point, variables)?;
+        condition.substitute(&|variable| self.terms.get(&variable).cloned())
     }
 
     /// Translates the callee's furthest accesses to a dummy array into the caller's terms. Omits the accesses that the
@@ -68,15 +68,15 @@ impl<'c> CallSubstitution<'c> {
         bound.collect()
     }
 
-    fn bind(&mut self, point: &mut Point<'_, '_>, places: Vec<SymbolicVariable>) -> Option<()> {
-        let mut pending = places;
+    fn bind(&mut self, point: &mut Point<'_, '_>, variables: Vec<SymbolicVariable>) -> Option<()> {
+        let mut pending = variables;
         let mut copied: Vec<(SymbolicVariable, SymbolicVariable)> = Vec::new();
-        while let Some(place) = pending.pop() {
-            if self.terms.contains_key(&place) {
+        while let Some(variable) = pending.pop() {
+            if self.terms.contains_key(&variable) {
                 continue;
             }
-            let info = self.callee.places.get(place.0 as usize)?;
-            let known = match &info.origin {
+            let info = self.callee.places.get(variable.0 as usize)?;
+            let caller_term = match &info.origin {
                 PlaceOrigin::Entry(entry) => self.entry(point, entry),
                 PlaceOrigin::Element
                 | PlaceOrigin::Counted
@@ -84,7 +84,7 @@ impl<'c> CallSubstitution<'c> {
                 | PlaceOrigin::Opaque(_)
                 | PlaceOrigin::Data(_) => None,
             };
-            let term = match known {
+            let term = match caller_term {
                 Some(term) => term,
                 None => {
                     let origin = match &info.origin {
@@ -100,15 +100,15 @@ impl<'c> CallSubstitution<'c> {
                     if let Some(definition) = &info.definition {
                         definition.places(&mut pending);
                     }
-                    copied.push((place, copy));
+                    copied.push((variable, copy));
                     place_term(copy)
                 }
             };
-            self.terms.insert(place, term);
+            self.terms.insert(variable, term);
         }
-        for (place, copy) in copied {
-            if let Some(definition) = &self.callee.places[place.0 as usize].definition {
-                let definition = definition.substitute(&|place| self.terms.get(&place).cloned())?;
+        for (variable, copy) in copied {
+            if let Some(definition) = &self.callee.places[variable.0 as usize].definition {
+                let definition = definition.substitute(&|variable| self.terms.get(&variable).cloned())?;
                 point.unit.store.places.define(copy, definition);
             }
         }
@@ -120,28 +120,30 @@ impl<'c> CallSubstitution<'c> {
         match &entry.root {
             EntryVariable::Local => None,
             EntryVariable::Global(name) => point.unit.global(point.state, name, &entry.components, entry.aspect),
-            EntryVariable::Dummy(at) => match entry.aspect {
-                Aspect::Present => self.present(point, *at),
-                Aspect::Storage => point.unit.source.storage(point, self.actual(*at)?),
-                Aspect::Value if entry.components.is_empty() => value(point, self.actual(*at)?),
+            EntryVariable::Dummy(position) => match entry.aspect {
+                Aspect::Present => self.present(point, *position),
+                Aspect::Storage => point.unit.source.storage(point, self.actual(*position)?),
+                Aspect::Value if entry.components.is_empty() => value(point, self.actual(*position)?),
                 Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) if !entry.components.is_empty() => {
-                    self.component(point, *at, entry)
+                    self.component(point, *position, entry)
                 }
-                Aspect::Extent(dimension) => point.shape(self.actual(*at)?)?.get(dimension).cloned(),
-                Aspect::Lower(dimension) => Some(point.whole_array(self.actual(*at)?)?.get(dimension)?.lower.clone()),
+                Aspect::Extent(dimension) => point.shape(self.actual(*position)?)?.get(dimension).cloned(),
+                Aspect::Lower(dimension) => {
+                    Some(point.whole_array(self.actual(*position)?)?.get(dimension)?.lower.clone())
+                }
                 Aspect::Value => None,
             },
         }
     }
 
-    fn present(&self, point: &mut Point<'_, '_>, at: usize) -> Option<Term> {
-        let Some(actual) = self.actual(at) else { return Some(constant(0)) };
+    fn present(&self, point: &mut Point<'_, '_>, position: usize) -> Option<Term> {
+        let Some(actual) = self.actual(position) else { return Some(constant(0)) };
         if let ExpressionKind::Reference(reference) = &actual.kind
             && let Some(symbol) = point.symbol(reference)
             && reference.as_name().is_some()
         {
-            let of = point.unit.code.resolved.symbol(symbol);
-            if of.is_optional {
+            let variable = point.unit.code.resolved.symbol(symbol);
+            if variable.is_optional {
                 let key = ArrayKey { symbol, components: Vec::new() };
                 return Some(place_term(point.unit.entry_place(&key, Aspect::Present)));
             }
@@ -159,8 +161,8 @@ impl<'c> CallSubstitution<'c> {
     }
 
     /// Returns the caller's term for a component of an argument.
-    fn component(&self, point: &mut Point<'_, '_>, at: usize, entry: &EntryValue) -> Option<Term> {
-        let ExpressionKind::Reference(reference) = &self.actual(at)?.kind else { return None };
+    fn component(&self, point: &mut Point<'_, '_>, position: usize, entry: &EntryValue) -> Option<Term> {
+        let ExpressionKind::Reference(reference) = &self.actual(position)?.kind else { return None };
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
         }
@@ -210,14 +212,18 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 /// The callee's loops, like the caller's, are assumed to run at least once. The callee's branches are not assumed to be
 /// taken: a statement in a branch constrains only the calls that take the branch.
 pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
-    let mut found = Vec::new();
-    let Some(callee) = call.callee() else { return found };
-    let here = &point.unit.code.tree.source.texts.root().path;
+    let mut obligations = Vec::new();
+    let Some(callee) = call.callee() else { return obligations };
+    let caller_path = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact || assumption.depends_on_data) {
-        let is_counter = |place: SymbolicVariable| callee.places[place.0 as usize].origin == PlaceOrigin::Counted;
-        let (loops, branches): (Vec<_>, Vec<_>) =
-            assumption.guard.conjuncts().iter().cloned().partition(|part| part.any_place(&mut |it| is_counter(it)));
+        let is_counter = |variable: SymbolicVariable| callee.places[variable.0 as usize].origin == PlaceOrigin::Counted;
+        let (loops, branches): (Vec<_>, Vec<_>) = assumption
+            .guard
+            .conjuncts()
+            .iter()
+            .cloned()
+            .partition(|part| part.any_place(&mut |variable| is_counter(variable)));
         let Some(branches) = binding.condition(point, &Condition::all(branches)) else { continue };
         let Some(loops) = binding.condition(point, &Condition::all(loops)) else { continue };
         let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
@@ -234,12 +240,12 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
         });
         let condition = Condition::any(avoided.into_iter().chain([condition]));
         let span = call.site.span;
-        let file = (assumption.file != *here).then(|| assumption.file.clone());
+        let file = (assumption.file != *caller_path).then(|| assumption.file.clone());
         let procedure = callee.name.clone();
         let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
-        found.push(Obligation { rule, span, guard, condition, regions: Vec::new(), subject, tolerance: None });
+        obligations.push(Obligation { rule, span, guard, condition, regions: Vec::new(), subject, tolerance: None });
     }
-    found
+    obligations
 }
 
 /// Records which of the callees' provisos hold at the calls of a statement. A proviso is a condition on the arguments
@@ -252,15 +258,15 @@ pub fn note_provisos(point: &mut Point<'_, '_>) {
             continue;
         }
         let mut binding = CallSubstitution::new(callee, call.site);
-        let mut holding = Vec::new();
+        let mut proviso_results = Vec::new();
         for proviso in &callee.provisos {
             let condition = binding.condition(point, proviso);
-            holding.push(condition.is_some_and(|condition| {
+            proviso_results.push(condition.is_some_and(|condition| {
                 let broken = point.unit.checker().with_known([point.reached.clone(), condition.not()], true);
                 point.unit.solver.is_impossible(&broken)
             }));
         }
-        point.unit.code.callees.note_call(call.site, &holding);
+        point.unit.code.callees.note_call(call.site, &proviso_results);
     }
 }
 
@@ -287,7 +293,7 @@ fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: 
     if dummy.is_character() || actual.is_character() {
         return dummy.is_character() != actual.is_character() || dummy.length != actual.length;
     }
-    matches!((dummy.bytes(), actual.bytes()), (Some(one), Some(other)) if one != other)
+    matches!((dummy.bytes(), actual.bytes()), (Some(dummy_bytes), Some(actual_bytes)) if dummy_bytes != actual_bytes)
 }
 
 /// Returns whether an array overlays other storage (EQUIVALENCE, a Cray pointer), so that its extents do not limit it.
@@ -323,20 +329,22 @@ pub fn passed_footprint(
     is_string: bool,
 ) -> Option<Vec<LastAccess>> {
     let Some(callee) = call.callee() else { return Some(Vec::new()) };
-    let at = (*callee.positions(call.site).get(position)?)?;
-    let dummy =
-        callee.dummies.get(at).filter(|dummy| dummy.is_explicit || is_string && dummy.string_length().is_some())?;
+    let dummy_position = (*callee.positions(call.site).get(position)?)?;
+    let dummy = callee
+        .dummies
+        .get(dummy_position)
+        .filter(|dummy| dummy.is_explicit || is_string && dummy.string_length().is_some())?;
     let mut binding = CallSubstitution::new(callee, call.site);
     Some(binding.accesses(point, &dummy.footprint))
 }
 
 /// Returns the arguments of a call whose dummy arguments have an explicit shape.
 pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a>) -> Vec<ExplicitArgument<'a>> {
-    let mut found = Vec::new();
-    let Some(callee) = call.callee() else { return found };
-    for (argument, at) in call.site.arguments.iter().zip(callee.positions(call.site)) {
-        let Some(at) = at else { continue };
-        let (Some(dummy), Some(actual)) = (callee.dummies.get(at), argument.expression()) else { continue };
+    let mut arguments = Vec::new();
+    let Some(callee) = call.callee() else { return arguments };
+    for (argument, position) in call.site.arguments.iter().zip(callee.positions(call.site)) {
+        let Some(position) = position else { continue };
+        let (Some(dummy), Some(actual)) = (callee.dummies.get(position), argument.expression()) else { continue };
         let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
         // Without an upper bound, the dummy argument needs only the storage that exists.
         let Some(distances) = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<Term>>>() else {
@@ -348,9 +356,10 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
         let mut binding = CallSubstitution::new(callee, call.site);
         let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
         let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
-        let lower_bounds: Option<Vec<Term>> = dimensions.iter().map(|it| binding.term(point, &it.lower)).collect();
+        let lower_bounds: Option<Vec<Term>> =
+            dimensions.iter().map(|dimension| binding.term(point, &dimension.lower)).collect();
         let (Some(extents), Some(lower_bounds)) = (extents, lower_bounds) else { continue };
-        found.push(ExplicitArgument {
+        arguments.push(ExplicitArgument {
             dummy: dummy.name.clone(),
             actual,
             is_changed: dummy.is_changed,
@@ -359,5 +368,5 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
             accessed,
         });
     }
-    found
+    arguments
 }

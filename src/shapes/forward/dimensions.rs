@@ -19,7 +19,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the dimensions of an array or component, if they have been evaluated or changed already.
     pub fn known_dimensions(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Dimensions> {
         match self.changed_shape(state, key) {
-            Some(known) => known,
+            Some(dimensions) => dimensions,
             None if key.components.is_empty() => self.entry_dimensions(key),
             None => self.entry_arrays.get(key).cloned().flatten(),
         }
@@ -36,8 +36,8 @@ impl<'t> SymbolicUnit<'t> {
         let key = ArrayKey::canonical(self.code.resolved, symbol, &reference.parts);
         let (_, before) = reference.parts.split_last()?;
         let is_one_array = before.iter().all(|part| part.lists.is_empty());
-        if is_one_array && let Some(known) = self.changed_shape(state, &key) {
-            return known.or_else(|| self.dimensions_from_facts(&key, state));
+        if is_one_array && let Some(dimensions) = self.changed_shape(state, &key) {
+            return dimensions.or_else(|| self.dimensions_from_facts(&key, state));
         }
         if reference.parts.len() == 1 {
             return self.entry_dimensions(&key);
@@ -52,50 +52,50 @@ impl<'t> SymbolicUnit<'t> {
         if !is_one_array {
             return None;
         }
-        if let Some(known) = self.entry_arrays.get(&key) {
-            return known.clone();
+        if let Some(cached_dimensions) = self.entry_arrays.get(&key) {
+            return cached_dimensions.clone();
         }
-        let made = self.deferred_dimensions(&key, usize::from(shape.rank));
-        self.entry_arrays.insert(key, made.clone());
-        made
+        let dimensions = self.deferred_dimensions(&key, usize::from(shape.rank));
+        self.entry_arrays.insert(key, dimensions.clone());
+        dimensions
     }
 
     /// Returns the dimensions that an array has on entry to the unit. The array must not be a component.
     pub fn entry_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
-        if let Some(known) = self.entry_arrays.get(key) {
-            return known.clone();
+        if let Some(cached_dimensions) = self.entry_arrays.get(key) {
+            return cached_dimensions.clone();
         }
         // The bounds may refer to the array itself.
         self.entry_arrays.insert(key.clone(), None);
-        let made = self.make_dimensions(key);
-        self.entry_arrays.insert(key.clone(), made.clone());
-        made
+        let dimensions = self.make_dimensions(key);
+        self.entry_arrays.insert(key.clone(), dimensions.clone());
+        dimensions
     }
 
     fn make_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
-        let of = self.code.resolved.symbol(key.symbol);
-        let shape = of.shape.as_ref()?;
-        let known: Option<Dimensions> =
+        let array = self.code.resolved.symbol(key.symbol);
+        let shape = array.shape.as_ref()?;
+        let constant_dimensions: Option<Dimensions> =
             shape.bounds.iter().map(|bounds| constant_dimension(bounds.lower?, bounds.upper?)).collect();
         let rank = usize::from(shape.rank);
         if !key.components.is_empty() || rank == 0 {
             return None;
         }
-        let is_deferred = of.is_allocatable || of.is_pointer;
+        let is_deferred = array.is_allocatable || array.is_pointer;
         match self.code.declared.spec(key.symbol) {
             Some((statement, spec)) if spec.dimensions.len() == rank => {
                 if is_deferred {
                     return self.deferred_dimensions(key, rank);
                 }
-                let owner = self.code.resolved.scope_kind(of.scope);
-                let is_own = matches!(owner, ScopeKind::Unit(unit) if unit == self.code.flow.unit);
-                if !is_own && known.is_none() {
+                let owner = self.code.resolved.scope_kind(array.scope);
+                let is_local = matches!(owner, ScopeKind::Unit(unit) if unit == self.code.flow.unit);
+                if !is_local && constant_dimensions.is_none() {
                     return None;
                 }
                 self.declared_dimensions(&SymbolicState::default(), statement, spec, key)
             }
             _ if is_deferred => self.deferred_dimensions(key, rank),
-            _ if shape.bounds.len() == rank => known,
+            _ if shape.bounds.len() == rank => constant_dimensions,
             _ => None,
         }
     }
@@ -109,7 +109,7 @@ impl<'t> SymbolicUnit<'t> {
         key: &ArrayKey,
     ) -> Option<Dimensions> {
         let mut dimensions = Vec::with_capacity(spec.dimensions.len());
-        for (at, dimension) in spec.dimensions.iter().enumerate() {
+        for (index, dimension) in spec.dimensions.iter().enumerate() {
             let mut bound = |expression: &Expression| {
                 let mut point = self.point_on_entry(state, statement);
                 if point.is_integer(expression) { Some(point.integer(expression)) } else { None }
@@ -118,9 +118,9 @@ impl<'t> SymbolicUnit<'t> {
                 DimensionSpec::Explicit(lower, upper) => {
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
                     let upper = bound(upper)?;
-                    let is_open = self.code.resolved.symbol(key.symbol).is_placeholder_bound(at);
-                    let made = explicit_dimension(lower, upper)?;
-                    if is_open { DimensionBounds { upper: None, ..made } } else { made }
+                    let is_open = self.code.resolved.symbol(key.symbol).is_placeholder_bound(index);
+                    let bounds = explicit_dimension(lower, upper)?;
+                    if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds }
                 }
                 DimensionSpec::Star(lower) => {
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
@@ -128,7 +128,7 @@ impl<'t> SymbolicUnit<'t> {
                 }
                 DimensionSpec::Colon(lower) => {
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
-                    let extent = place_term(self.entry_place(key, Aspect::Extent(at)));
+                    let extent = place_term(self.entry_place(key, Aspect::Extent(index)));
                     from_extent(lower, extent)?
                 }
             });
@@ -138,9 +138,9 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Returns the dimensions that an allocation or a pointer assignment gave an array before the unit was entered.
     fn deferred_dimensions(&mut self, key: &ArrayKey, rank: usize) -> Option<Dimensions> {
-        let unknown = (0..rank).map(|at| {
-            let lower = place_term(self.entry_place(key, Aspect::Lower(at)));
-            from_extent(lower, place_term(self.entry_place(key, Aspect::Extent(at))))
+        let unknown = (0..rank).map(|dimension| {
+            let lower = place_term(self.entry_place(key, Aspect::Lower(dimension)));
+            from_extent(lower, place_term(self.entry_place(key, Aspect::Extent(dimension))))
         });
         let unknown = unknown.collect::<Option<Dimensions>>()?;
         Some(self.with_allocation_bounds(key, unknown, None))
@@ -168,7 +168,7 @@ impl<'t> SymbolicUnit<'t> {
     ) -> Dimensions {
         let bounds = self.allocation_bounds(key, state).filter(|bounds| bounds.len() == 2 * unknown.len());
         let Some(bounds) = bounds else { return unknown };
-        let known = |(unknown, bounds): (&DimensionBounds, &[Option<Term>])| {
+        let refine = |(unknown, bounds): (&DimensionBounds, &[Option<Term>])| {
             let dimension = match (bounds[0].clone(), bounds[1].clone()) {
                 (lower, Some(upper)) => explicit_dimension(lower.unwrap_or_else(|| unknown.lower.clone()), upper),
                 (Some(lower), None) => unknown.extent.clone().and_then(|extent| from_extent(lower, extent)),
@@ -176,7 +176,7 @@ impl<'t> SymbolicUnit<'t> {
             };
             dimension.unwrap_or_else(|| unknown.clone())
         };
-        unknown.iter().zip(bounds.chunks(2)).map(known).collect()
+        unknown.iter().zip(bounds.chunks(2)).map(refine).collect()
     }
 
     /// Returns the dimensions of an array component after its parent object has changed, if whole-program facts
@@ -193,20 +193,20 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Returns the dummy arrays of rank 2 or more whose declarations specify their shape.
     pub fn shaped_dummies(&mut self) -> Rc<[NamedArray]> {
-        if let Some(known) = &self.shaped_dummies {
-            return Rc::clone(known);
+        if let Some(cached_arrays) = &self.shaped_dummies {
+            return Rc::clone(cached_arrays);
         }
-        let mut found = Vec::new();
+        let mut arrays = Vec::new();
         for symbol in self.code.dummies.clone().into_iter().flatten() {
-            let of = self.code.resolved.symbol(symbol);
-            let is_shaped = of.shape.as_ref().is_some_and(|shape| shape.rank >= 2 && shape.is_explicit);
+            let dummy = self.code.resolved.symbol(symbol);
+            let is_shaped = dummy.shape.as_ref().is_some_and(|shape| shape.rank >= 2 && shape.is_explicit);
             if !is_shaped {
                 continue;
             }
-            let name = self.code.tree.names.text(of.name).to_owned();
+            let name = self.code.tree.names.text(dummy.name).to_owned();
             if let Some(dimensions) = self.entry_dimensions(&ArrayKey { symbol, components: Vec::new() }) {
                 let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-                found.push(NamedArray {
+                arrays.push(NamedArray {
                     name,
                     extents,
                     is_contract: false,
@@ -215,7 +215,7 @@ impl<'t> SymbolicUnit<'t> {
                 });
             }
         }
-        Rc::clone(self.shaped_dummies.insert(found.into()))
+        Rc::clone(self.shaped_dummies.insert(arrays.into()))
     }
 }
 

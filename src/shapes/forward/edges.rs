@@ -20,17 +20,20 @@ impl SymbolicUnit<'_> {
             return vec![Condition::True; targets.len()];
         }
         let is_loop = matches!(tree.statements[flow.statements[position]].kind, StatementKind::Do { .. });
-        let found = flow.branch(tree, position, targets).filter(|_| !is_loop).and_then(|choice| match choice {
+        let conditions = flow.branch(tree, position, targets).filter(|_| !is_loop).and_then(|choice| match choice {
             BranchChoice::Test { condition, outcomes } => {
                 let condition = point.condition(condition);
                 Some(
-                    outcomes.into_iter().map(|holds| if holds { condition.clone() } else { condition.not() }).collect(),
+                    outcomes
+                        .into_iter()
+                        .map(|is_true| if is_true { condition.clone() } else { condition.not() })
+                        .collect(),
                 )
             }
             BranchChoice::Case { selector, cases } => select_case(point, targets, selector, &cases),
             BranchChoice::Compared { value, outcomes } => compared(point, value, &outcomes),
         });
-        found.unwrap_or_else(|| targets.iter().map(|_| unknown(point)).collect())
+        conditions.unwrap_or_else(|| targets.iter().map(|_| unknown(point)).collect())
     }
 }
 
@@ -51,9 +54,9 @@ fn select_case(
     let is_integer = point.is_integer(selector);
     let value = is_integer.then(|| point.integer(selector));
     let reads = point.reads(selector);
-    let mut met: Vec<(BlockId, Condition)> = Vec::new();
-    let mut others = Vec::new();
-    for &(at, ranges) in cases {
+    let mut case_edges: Vec<(BlockId, Condition)> = Vec::new();
+    let mut case_conditions = Vec::new();
+    for &(block, ranges) in cases {
         let condition = match &value {
             Some(value) => {
                 let in_range = ranges.iter().map(|range| in_range(point, value, range)).collect::<Option<Vec<_>>>();
@@ -68,17 +71,17 @@ fn select_case(
                 Condition::Logical(point.unit.store.places.add(info), true)
             }
         };
-        others.push(condition.clone());
-        met.push((at, condition));
+        case_conditions.push(condition.clone());
+        case_edges.push((block, condition));
     }
-    let otherwise = Condition::all(others.iter().map(Condition::not));
+    let default_condition = Condition::all(case_conditions.iter().map(Condition::not));
     Some(
         targets
             .iter()
-            .map(|target| match met.iter().find(|(at, _)| at == target) {
+            .map(|target| match case_edges.iter().find(|(block, _)| block == target) {
                 Some((_, condition)) => condition.clone(),
                 // CASE DEFAULT (an invalid program may have several), or the code after the construct.
-                None => otherwise.clone(),
+                None => default_condition.clone(),
             })
             .collect(),
     )
@@ -104,14 +107,17 @@ fn in_range(point: &mut Point<'_, '_>, value: &camfort_math::symbolic::Term, ran
 /// Returns the conditions on the edges of a computed GO TO or an arithmetic IF, if it tests an integer.
 fn compared(
     point: &mut Point<'_, '_>,
-    tested: &Expression,
+    expression: &Expression,
     outcomes: &[Vec<(Ordering, i64)>],
 ) -> Option<Vec<Condition>> {
-    let value = point.is_integer(tested).then(|| point.integer(tested))?;
+    let value = point.is_integer(expression).then(|| point.integer(expression))?;
     let compare = |&(order, bound): &(Ordering, i64)| match order {
         Ordering::Less => Condition::less(&value, &constant(bound)),
         Ordering::Equal => Condition::equal(&value, &constant(bound)),
         Ordering::Greater => Condition::less(&constant(bound), &value),
     };
-    outcomes.iter().map(|any| any.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any)).collect()
+    outcomes
+        .iter()
+        .map(|alternatives| alternatives.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any))
+        .collect()
 }

@@ -33,8 +33,8 @@ impl Point<'_, '_> {
         let subscripts: Vec<Term> = subscripts.into_iter().map(|subscript| self.integer(subscript)).collect();
         let values = self.unit.changed_value(self.state, &array);
         let element = ArrayElement { array, values, subscripts };
-        if let Some(known) = self.unit.entry.elements.get(&element) {
-            return Some(known.clone());
+        if let Some(cached_term) = self.unit.entry.elements.get(&element) {
+            return Some(cached_term.clone());
         }
         let mut sources: Vec<SymbolicVariable> = Vec::new();
         element.values.iter().chain(&element.subscripts).for_each(|term| places_of(term, &mut sources));
@@ -48,8 +48,8 @@ impl Point<'_, '_> {
         };
         let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.store.places.text(term)).collect();
         let subscripts = subscripts.join(",");
-        let shown = if limits::exceeds!(subscripts.len(), MAX_SUBSCRIPTS_TEXT) { "..." } else { &subscripts };
-        let text = format!("{}({shown})", self.unit.code.name_of(&element.array));
+        let subscripts_text = if limits::exceeds!(subscripts.len(), MAX_SUBSCRIPTS_TEXT) { "..." } else { &subscripts };
+        let text = format!("{}({subscripts_text})", self.unit.code.name_of(&element.array));
         let term = self.unit.store.places.term(text, region, origin);
         self.unit.entry.elements.insert(element, term.clone());
         Some(term)
@@ -60,11 +60,11 @@ impl Point<'_, '_> {
     fn element_of<'r>(&self, reference: &'r Reference) -> Option<(ArrayKey, Vec<&'r Expression>)> {
         let (last, before) = reference.parts.split_last()?;
         let [list] = last.lists.as_slice() else { return None };
-        let is_plain = before.iter().all(|part| part.lists.is_empty())
+        let is_simple_element = before.iter().all(|part| part.lists.is_empty())
             && reference.parts.iter().all(|part| part.image.is_none())
             && matches!(self.classes(reference).last(), Some(PartClass::Array { rank: 1.. }))
             && !self.unit.code.has_pointer_component(self.statement, reference);
-        if !is_plain {
+        if !is_simple_element {
             return None;
         }
         let is_scalar = |subscript: &&Expression| {

@@ -42,12 +42,13 @@ impl UnitExits {
     /// iterations of `loops`.
     pub(super) fn in_each_iteration(
         &self,
-        places: &Places,
+        variables: &Places,
         condition: &Condition,
         loops: &[LoopRegionId],
     ) -> Condition {
-        let is_of_loop = |part: &Condition| part.any_place(&mut |place| loops.contains(&places.info(place).region));
-        let is_kept = |part: &&Condition| !is_of_loop(part) || !self.has_returned.contains(*part);
-        Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())
+        let is_loop_dependent =
+            |part: &Condition| part.any_place(&mut |variable| loops.contains(&variables.info(variable).region));
+        let is_retained = |part: &&Condition| !is_loop_dependent(part) || !self.has_returned.contains(*part);
+        Condition::all(condition.conjuncts().iter().filter(is_retained).cloned())
     }
 }

@@ -51,15 +51,15 @@ impl Footprint {
     /// Adds an access. `size` is the declared size of the array. An access to the last declared element counts as the
     /// furthest possible.
     pub fn add(&mut self, access: LastAccess, size: Option<&Term>) {
-        let is_whole = |access: &LastAccess| size.is_some_and(|size| is_at_least(&access.position, size));
+        let reaches_end = |access: &LastAccess| size.is_some_and(|size| is_at_least(&access.position, size));
         let covers = |left: &LastAccess, right: &LastAccess| {
-            left.accompanies(right) && (is_whole(left) || is_at_least(&left.position, &right.position))
+            left.accompanies(right) && (reaches_end(left) || is_at_least(&left.position, &right.position))
         };
-        if self.ends.iter().any(|known| covers(known, &access)) {
+        if self.ends.iter().any(|recorded_access| covers(recorded_access, &access)) {
             return;
         }
-        self.ends.retain(|known| !covers(&access, known));
-        self.ends.insert(if is_whole(&access) { 0 } else { self.ends.len() }, access);
+        self.ends.retain(|recorded_access| !covers(&access, recorded_access));
+        self.ends.insert(if reaches_end(&access) { 0 } else { self.ends.len() }, access);
         if camfort_source::limits::exceeds!(self.ends.len(), MAX_ACCESSES) {
             self.ends.pop();
         }

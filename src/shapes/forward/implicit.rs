@@ -16,21 +16,28 @@ impl SymbolicUnit<'_> {
     pub(super) fn havoc_implicit(
         &mut self,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         applied: &mut BTreeSet<ImplicitEffect>,
     ) {
         let code = self.code;
-        for effect in code.flow.effects.implicit_in(at.position..=at.position).filter(|&effect| applied.insert(effect))
+        for effect in code
+            .flow
+            .effects
+            .implicit_in(execution.position..=execution.position)
+            .filter(|&effect| applied.insert(effect))
         {
             let may_change = |name: &str| code.callees.may_change_implicitly(name);
             let mut changed: Vec<SymbolId> = match effect.variable() {
                 Some(symbol) => vec![symbol],
                 None => {
                     let shared = code.shared_variables().iter();
-                    shared.filter(|it| it.name.as_deref().is_none_or(may_change)).map(|it| it.symbol).collect()
+                    shared
+                        .filter(|variable| variable.name.as_deref().is_none_or(may_change))
+                        .map(|variable| variable.symbol)
+                        .collect()
                 }
             };
-            let (counters, renewal) = (self.counters_at(at), self.history.renewal(at.chain));
+            let (counters, renewal) = (self.counters_at(execution), self.history.renewal(execution.chain));
             changed.retain(|&symbol| !self.is_constant(symbol, &counters));
             let before = state.clone();
             for symbol in changed {

@@ -12,24 +12,25 @@ use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
     /// Sets the variables that a counted loop increments, as in `n = n + 1`, to their values at the start of an
-    /// iteration (`inside`) and after the last iteration (`after`).
+    /// iteration (`body_state`) and after the last iteration (`after`).
     pub(super) fn advance_counters(
         &mut self,
         region: LoopRegionId,
         before: &SymbolicState,
-        inside: &mut SymbolicState,
+        body_state: &mut SymbolicState,
         after: &mut SymbolicState,
     ) {
         let [counter] = self.store.regions[region].counters.as_slice() else { return };
         let direction = if counter.is_descending { -1 } else { 1 };
-        let iterations_before = |place: &Term| difference(place, &counter.first)?.checked_mul(direction);
+        let iterations_before =
+            |counter_value: &Term| difference(counter_value, &counter.first)?.checked_mul(direction);
         let Some(last) = counter.last.as_ref().and_then(iterations_before) else { return };
         let Some(completed) = iterations_before(&place_term(counter.place)) else { return };
         let trips = last.checked_add_constant(1).and_then(|trips| maximum(vec![constant(0), trips]));
         for (key, increment) in self.code.increments(&self.store.regions[region]) {
             let Some(start) = self.value(before, &key) else { continue };
             if let Some(value) = start.clone().checked_add_multiple(&completed, increment) {
-                self.history.set_scalar(inside, &key, value);
+                self.history.set_scalar(body_state, &key, value);
             }
             if let Some(value) = trips.as_ref().and_then(|trips| start.checked_add_multiple(trips, increment)) {
                 self.history.set_scalar(after, &key, value);
@@ -41,11 +42,11 @@ impl SymbolicUnit<'_> {
     /// not change.
     pub(super) fn count_while_loop(
         &mut self,
-        around: &[LoopRegionId],
+        enclosing_loops: &[LoopRegionId],
         before: &SymbolicState,
-        inside: &SymbolicState,
+        body_state: &SymbolicState,
     ) -> Option<()> {
-        let (&region, tree) = (around.last()?, self.code.tree);
+        let (&region, tree) = (enclosing_loops.last()?, self.code.tree);
         let header = self.code.flow.loops.loops[self.store.regions[region].of_loop?].header;
         let StatementKind::Do { control: DoControl::While(test), .. } = &tree.statements[header].kind else {
             return None;
@@ -54,14 +55,15 @@ impl SymbolicUnit<'_> {
         if increments.is_empty() {
             return None;
         }
-        let test = self.point_at(inside, header, around, &Condition::True).condition(test);
+        let test = self.point_at(body_state, header, enclosing_loops, &Condition::True).condition(test);
         let Condition::Compare(Relation::NotNegative, margin) = &test else { return None };
         for (key, increment) in increments.into_iter().filter(|(_, increment)| increment.abs() == 1) {
-            let value = self.value(inside, &key)?;
-            let Some((atom @ &Atom::SymbolicVariable(place), 1)) = value.single_term() else { continue };
+            let value = self.value(body_state, &key)?;
+            let Some((atom @ &Atom::SymbolicVariable(variable), 1)) = value.single_term() else { continue };
             if margin.coefficient(atom) != -increment
-                || test.any_place(&mut |it| {
-                    it != place && is_within(&self.store.regions, self.store.places.info(it).region, region)
+                || test.any_place(&mut |test_variable| {
+                    test_variable != variable
+                        && is_within(&self.store.regions, self.store.places.info(test_variable).region, region)
                 })
             {
                 continue;
@@ -70,9 +72,9 @@ impl SymbolicUnit<'_> {
             let has_passed = |from: &Term, to: &Term| {
                 Some(Condition::compare(Relation::NotNegative, difference(to, from)?.checked_mul(increment)?))
             };
-            self.store.places.define(place, has_passed(&first, &value)?);
+            self.store.places.define(variable, has_passed(&first, &value)?);
             let counter = Counter {
-                place,
+                place: variable,
                 name: self.code.name_of(&key),
                 runs: has_passed(&first, &last)?,
                 value,

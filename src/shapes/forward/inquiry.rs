@@ -18,20 +18,20 @@ impl Point<'_, '_> {
             None => return None,
             Some(dimension) => Some(usize::try_from(self.context().constant(dimension)?).ok()?.checked_sub(1)?),
         };
-        let whole = self.whole_array(array);
+        let array_dimensions = self.whole_array(array);
         match (function.name, dimension) {
             ("size", None) => {
                 let extents = self.shape(array)?;
                 extents.iter().try_fold(constant(1), |product_so_far, extent| product(&product_so_far, extent))
             }
-            ("size", Some(dimension)) => match whole {
+            ("size", Some(dimension)) => match array_dimensions {
                 // The shape of an assumed-size array is not known, but that of its leading dimensions is.
                 Some(dimensions) => dimensions.get(dimension)?.extent.clone(),
                 None => self.shape(array)?.get(dimension).cloned(),
             },
             (name, Some(dimension)) => {
                 let is_lower = name == "lbound";
-                match whole {
+                match array_dimensions {
                     Some(dimensions) => {
                         let text = format!("{name}({},{})", self.text(array.span), dimension + 1);
                         self.inquired_bound(dimensions.get(dimension)?, is_lower, text)
@@ -56,17 +56,17 @@ impl Point<'_, '_> {
         if lower.as_constant() == Some(1) || extent.as_constant().is_some_and(|extent| extent > 0) {
             return Some(bound);
         }
-        let of_nothing = constant(i64::from(is_lower));
-        let mut places = Vec::new();
-        places_of(&bound, &mut places);
-        let region = self.innermost(&places);
-        Some(self.unit.store.inquired_bound((region, bound.clone(), of_nothing.clone()), |store| {
+        let empty_bound = constant(i64::from(is_lower));
+        let mut variables = Vec::new();
+        places_of(&bound, &mut variables);
+        let region = self.innermost(&variables);
+        Some(self.unit.store.inquired_bound((region, bound.clone(), empty_bound.clone()), |store| {
             let term = store.places.term(text, region, PlaceOrigin::Joined);
             let one = constant(1);
-            let some = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
-            let none = [Condition::less(extent, &one), Condition::equal(&term, &of_nothing)];
-            let all = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
-            (term, Condition::any([all(some), all(none)]))
+            let non_empty_case = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
+            let empty_case = [Condition::less(extent, &one), Condition::equal(&term, &empty_bound)];
+            let conjunction = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
+            (term, Condition::any([conjunction(non_empty_case), conjunction(empty_case)]))
         }))
     }
 }

@@ -32,7 +32,7 @@ impl Point<'_, '_> {
         match self.condition(expression) {
             Condition::True => constant(1),
             Condition::False => constant(0),
-            Condition::Logical(place, true) => place_term(place),
+            Condition::Logical(variable, true) => place_term(variable),
             condition @ (Condition::Compare(..)
             | Condition::Logical(_, false)
             | Condition::All(_)
@@ -40,13 +40,13 @@ impl Point<'_, '_> {
                 let text = self.text(expression.span);
                 let region = self.region();
                 let info = PlaceInfo { text: text.into(), region, origin: PlaceOrigin::Joined, definition: None };
-                let place = self.unit.store.places.add(info);
-                let same = Condition::any([
-                    Condition::all([Condition::Logical(place, true), condition.clone()]),
-                    Condition::all([Condition::Logical(place, false), condition.not()]),
+                let variable = self.unit.store.places.add(info);
+                let equivalence = Condition::any([
+                    Condition::all([Condition::Logical(variable, true), condition.clone()]),
+                    Condition::all([Condition::Logical(variable, false), condition.not()]),
                 ]);
-                self.unit.store.places.define(place, same);
-                place_term(place)
+                self.unit.store.places.define(variable, equivalence);
+                place_term(variable)
             }
         }
     }
@@ -56,9 +56,10 @@ impl Point<'_, '_> {
         if let Some((function, list)) = self.context().intrinsic(reference) {
             let names = &self.unit.code.tree.names;
             if function.name == "present"
-                && let Some(ExpressionKind::Reference(of)) = function.argument("a", list, names).map(|of| &of.kind)
+                && let Some(ExpressionKind::Reference(argument)) =
+                    function.argument("a", list, names).map(|argument| &argument.kind)
             {
-                let name = of.as_name()?;
+                let name = argument.as_name()?;
                 let symbol = self.unit.code.resolved.symbol_at(self.statement, name.name)?;
                 let key = ArrayKey { symbol: canonical(self.unit.code.resolved, symbol), components: Vec::new() };
                 return Some(Condition::Logical(self.unit.entry_place(&key, Aspect::Present), true));
@@ -82,8 +83,8 @@ impl Point<'_, '_> {
             term if term == constant(0) => Some(Condition::False),
             term if term == constant(1) => Some(Condition::True),
             term => match term.single_term() {
-                Some((Atom::SymbolicVariable(place), 1)) if term.constant_term() == 0 => {
-                    Some(Condition::Logical(*place, true))
+                Some((Atom::SymbolicVariable(variable), 1)) if term.constant_term() == 0 => {
+                    Some(Condition::Logical(*variable, true))
                 }
                 _ => None,
             },

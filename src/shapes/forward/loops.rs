@@ -22,40 +22,43 @@ pub(super) struct LoopEntry {
 }
 
 impl SymbolicUnit<'_> {
-    /// Executes the header of a counted loop. `around` lists the loops that enclose the body, outermost first.
+    /// Executes the header of a counted loop. `enclosing_loops` lists the loops that enclose the body, outermost first.
     pub(super) fn enter_counted_loop(
         &mut self,
         id: StatementId,
-        around: &[LoopRegionId],
+        enclosing_loops: &[LoopRegionId],
         state: &SymbolicState,
-        reached: &Condition,
+        path_condition: &Condition,
     ) -> Option<LoopEntry> {
-        let (&region, outer) = around.split_last()?;
+        let (&region, outer) = enclosing_loops.split_last()?;
         let StatementKind::Do { control, .. } = &self.code.tree.statements[id].kind else { return None };
-        let (mut inside, mut after) = (state.clone(), state.clone());
-        self.begin_region(&mut inside, region, around);
+        let (mut body_state, mut after) = (state.clone(), state.clone());
+        self.begin_region(&mut body_state, region, enclosing_loops);
         self.havoc_changed(state, &mut after, region, outer);
-        let mut point = self.point_at(state, id, outer, reached);
+        let mut point = self.point_at(state, id, outer, path_condition);
         let range = match control {
             DoControl::Counted { variable, lower, upper, step } => {
-                count(&mut point, region, (variable, lower, upper, step.as_deref()), (&mut inside, &mut after))
+                count(&mut point, region, (variable, lower, upper, step.as_deref()), (&mut body_state, &mut after))
             }
             DoControl::Concurrent(header) => {
-                point.chain = around.to_vec();
+                point.chain = enclosing_loops.to_vec();
                 concurrent(&mut point, region, header)
             }
             DoControl::Forever | DoControl::While(_) => Condition::True,
         };
-        let mut completes = reached.clone();
+        let mut exit_condition = path_condition.clone();
         if self.store.regions[region].exits.is_left_early() {
             let (text, origin) = ("the loop ends".into(), PlaceOrigin::Opaque(ThinVec::new()));
             let info = PlaceInfo { text, region: outer.last().copied().unwrap_or_default(), origin, definition: None };
-            let place = self.store.places.add(info);
-            self.store.places.add_dependence(place, &range);
-            self.store.regions[region].ends_normally = Some(place);
-            completes = Condition::all([completes, Condition::Logical(place, true)]);
+            let variable = self.store.places.add(info);
+            self.store.places.add_dependence(variable, &range);
+            self.store.regions[region].ends_normally = Some(variable);
+            exit_condition = Condition::all([exit_condition, Condition::Logical(variable, true)]);
         }
-        Some(LoopEntry { inside: (Condition::all([reached.clone(), range]), inside), after: (completes, after) })
+        Some(LoopEntry {
+            inside: (Condition::all([path_condition.clone(), range]), body_state),
+            after: (exit_condition, after),
+        })
     }
 
     /// Returns whether a region is a counted loop.
@@ -67,9 +70,14 @@ impl SymbolicUnit<'_> {
     }
 
     /// Assigns fresh symbolic values, which differ in each iteration, to the variables that a loop changes.
-    pub(super) fn begin_region(&mut self, state: &mut SymbolicState, region: LoopRegionId, around: &[LoopRegionId]) {
+    pub(super) fn begin_region(
+        &mut self,
+        state: &mut SymbolicState,
+        region: LoopRegionId,
+        enclosing_loops: &[LoopRegionId],
+    ) {
         let before = state.clone();
-        self.havoc_changed(&before, state, region, around);
+        self.havoc_changed(&before, state, region, enclosing_loops);
         self.history.repeat(&before, state, region);
     }
 
@@ -80,14 +88,15 @@ impl SymbolicUnit<'_> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         region: LoopRegionId,
-        around: &[LoopRegionId],
+        enclosing_loops: &[LoopRegionId],
     ) {
-        let reached = Condition::True;
+        let path_condition = Condition::True;
         let positions = repeated_positions(self.code.flow, &self.store.regions[region]).into_iter();
-        let places: Vec<Execution<'_>> =
-            positions.map(|position| Execution { position, chain: around, reached: &reached }).collect();
-        self.havoc_at(before, state, &places);
-        self.havoc_assigned(before, state, &places);
+        let executions: Vec<Execution<'_>> = positions
+            .map(|position| Execution { position, chain: enclosing_loops, reached: &path_condition })
+            .collect();
+        self.havoc_at(before, state, &executions);
+        self.havoc_assigned(before, state, &executions);
     }
 }
 
@@ -95,19 +104,19 @@ impl SymbolicUnit<'_> {
 /// `top = k` in `if (found) then; top = k; exit; end if`. Their effects are not visible in any iteration, or after the
 /// loop completes normally.
 fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition> {
-    let all = (region.first.raw()..=region.end.raw()).map(FlowPosition::from_raw);
+    let positions = (region.first.raw()..=region.end.raw()).map(FlowPosition::from_raw);
     if !region.exits.is_left_early() {
-        return all.collect();
+        return positions.collect();
     }
     let control = &flow.control;
     let (header, last) = (control.block_of[region.first], control.block_of[region.end]);
-    let mut leaving: FxHashSet<BlockId> = FxHashSet::default();
+    let mut exit_blocks: FxHashSet<BlockId> = FxHashSet::default();
     for block in (header.raw() + 1..=last.raw()).rev().map(BlockId::from_raw) {
-        if control.successors(block).all(|next| next < header || last < next || leaving.contains(&next)) {
-            leaving.insert(block);
+        if control.successors(block).all(|next| next < header || last < next || exit_blocks.contains(&next)) {
+            exit_blocks.insert(block);
         }
     }
-    all.filter(|&position| !leaving.contains(&control.block_of[position])).collect()
+    positions.filter(|&position| !exit_blocks.contains(&control.block_of[position])).collect()
 }
 
 /// Adds the counter of `do variable = lower, upper, step` to a region, and gives the variable its values inside and
@@ -116,7 +125,7 @@ fn count(
     point: &mut Point<'_, '_>,
     region: LoopRegionId,
     (variable, lower, upper, step): (&Reference, &Expression, &Expression, Option<&Expression>),
-    (inside, after): (&mut SymbolicState, &mut SymbolicState),
+    (body_state, after): (&mut SymbolicState, &mut SymbolicState),
 ) -> Condition {
     let code = point.unit.code;
     let (lower, upper) = (point.integer(lower), point.integer(upper));
@@ -130,7 +139,7 @@ fn count(
         return Condition::True;
     }
     if let Some(key) = point.scalar_key(variable) {
-        point.unit.history.set_scalar(inside, &key, value);
+        point.unit.history.set_scalar(body_state, &key, value);
         let left_with = match step {
             Some(1) => upper.checked_add_constant(1).and_then(|next| maximum(vec![next, lower])),
             Some(-1) => upper.checked_add_constant(-1).and_then(|next| minimum(vec![next, lower])),
@@ -140,7 +149,7 @@ fn count(
             point.unit.history.set_scalar(after, &key, value);
         }
     }
-    point.unit.advance_counters(region, point.state, inside, after);
+    point.unit.advance_counters(region, point.state, body_state, after);
     range
 }
 
@@ -158,9 +167,9 @@ pub fn concurrent(point: &mut Point<'_, '_>, region: LoopRegionId, header: &Conc
         let name = point.unit.code.tree.names.text(control.variable.name).to_owned();
         let (range, value) = point.unit.store.counter(region, name, lower, upper, step);
         parts.push(range);
-        let named = (control.variable.name, value);
-        point.unit.store.regions[region].names.push(named.clone());
-        point.bound.push(named);
+        let binding = (control.variable.name, value);
+        point.unit.store.regions[region].names.push(binding.clone());
+        point.bound.push(binding);
     }
     if let Some(mask) = &header.mask {
         parts.push(point.condition(mask));

@@ -81,7 +81,7 @@ impl Subject {
                 [&subscript.value, &subscript.lower].into_iter().chain(&subscript.upper).collect()
             }
             Subject::Shapes { left, right, .. } => vec![&left.1, &right.1],
-            Subject::Sizes { there, needed } => vec![&there.number, &needed.number],
+            Subject::Sizes { there: available, needed: required } => vec![&available.number, &required.number],
             Subject::Callee { .. } => Vec::new(),
         }
     }
@@ -91,7 +91,9 @@ impl Subject {
         match self {
             Subject::Subscript(subscript) => vec![&subscript.array],
             Subject::Shapes { left, right, .. } => vec![&left.0, &right.0],
-            Subject::Sizes { there, needed } => there.owner.iter().chain(&needed.owner).map(String::as_str).collect(),
+            Subject::Sizes { there: available, needed: required } => {
+                available.owner.iter().chain(&required.owner).map(String::as_str).collect()
+            }
             Subject::Callee { procedure, .. } => vec![procedure],
         }
     }

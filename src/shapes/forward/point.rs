@@ -47,10 +47,10 @@ impl<'t> Point<'_, 't> {
         self.chain.last().copied().unwrap_or_default()
     }
 
-    /// Returns the innermost enclosing loop in which one of `places` varies, or else the region of the whole unit.
-    pub(super) fn innermost(&self, places: &[SymbolicVariable]) -> LoopRegionId {
+    /// Returns the innermost enclosing loop in which one of `variables` varies, or else the region of the whole unit.
+    pub(super) fn innermost(&self, variables: &[SymbolicVariable]) -> LoopRegionId {
         let regions: Vec<LoopRegionId> =
-            places.iter().map(|&place| self.unit.store.places.info(place).region).collect();
+            variables.iter().map(|&variable| self.unit.store.places.info(variable).region).collect();
         self.chain.iter().rev().find(|region| regions.contains(region)).copied().unwrap_or_default()
     }
 
@@ -91,7 +91,11 @@ impl<'t> Point<'_, 't> {
     pub fn scalar_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let (symbol, components) = scalar_of(self.unit.code.tree, self.unit.code.resolved, self.statement, reference)?;
         let is_pointer = !components.is_empty()
-            && self.unit.code.component_properties(self.statement, reference).is_some_and(|of| of.pointer);
+            && self
+                .unit
+                .code
+                .component_properties(self.statement, reference)
+                .is_some_and(|properties| properties.pointer);
         (!is_pointer).then_some(ArrayKey { symbol, components })
     }
 
@@ -141,10 +145,10 @@ impl<'t> Point<'_, 't> {
 
     /// Records a condition that always holds for `term`, if the term is a single symbolic variable.
     pub fn define(&mut self, term: &Term, definition: Condition) {
-        let mut places = Vec::new();
-        places_of(term, &mut places);
-        if let [place] = places.as_slice() {
-            self.unit.store.places.define(*place, definition);
+        let mut variables = Vec::new();
+        places_of(term, &mut variables);
+        if let [variable] = variables.as_slice() {
+            self.unit.store.places.define(*variable, definition);
         }
     }
 
@@ -156,28 +160,28 @@ impl<'t> Point<'_, 't> {
                 references.push(reference);
             }
         });
-        let mut places = Vec::new();
+        let mut variables = Vec::new();
         for reference in references {
             if let Some(name) = reference.as_name()
                 && let Some((_, term)) = self.bound.iter().rev().find(|(bound, _)| *bound == name.name)
             {
-                places_of(term, &mut places);
+                places_of(term, &mut variables);
                 continue;
             }
             if let Some(term) = self.unit.named_constant(self.statement, reference) {
-                places_of(&term, &mut places);
+                places_of(&term, &mut variables);
             } else if let Some(key) = self.scalar_key(reference) {
                 if let Some(term) = self.unit.value(self.state, &key) {
-                    places_of(&term, &mut places);
+                    places_of(&term, &mut variables);
                 }
             } else if let Some(dimensions) = self.dimensions(reference)
                 && reference.parts.iter().all(|part| part.lists.is_empty())
             {
                 let extents = dimensions.iter().filter_map(|dimension| dimension.extent.as_ref());
-                extents.for_each(|extent| places_of(extent, &mut places));
+                extents.for_each(|extent| places_of(extent, &mut variables));
             }
         }
-        self.unit.store.with_inputs(places)
+        self.unit.store.with_inputs(variables)
     }
 
     /// Classifies each part of a reference.

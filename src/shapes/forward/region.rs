@@ -165,35 +165,36 @@ pub enum NotAnalysed {
 /// Finds the regions of a unit: the unit itself and its loops, outer loops first.
 pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed> {
     // FORALL constructs become regions only during symbolic execution, but their depth costs as much.
-    if flow.loops.loops.iter().any(|found| limits::exceeds!(found.depth as usize, MAX_DEPTH)) {
+    if flow.loops.loops.iter().any(|flow_loop| limits::exceeds!(flow_loop.depth as usize, MAX_DEPTH)) {
         return Err(NotAnalysed::TooManyLoops);
     }
     let ranges = ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
-    let whole = LoopRegion { end: last, ..LoopRegion::default() };
-    let mut regions = LoopRegions::from_vec(vec![whole]);
+    let unit_region = LoopRegion { end: last, ..LoopRegion::default() };
+    let mut regions = LoopRegions::from_vec(vec![unit_region]);
     let mut open = vec![LoopRegionId::new(0)];
     let repetitions: Vec<_> =
-        ranges.iter().map(|&(first, end, of_loop)| Repetition { first, end, is_do: of_loop.is_some() }).collect();
+        ranges.iter().map(|&(first, end, do_loop)| Repetition { first, end, is_do: do_loop.is_some() }).collect();
     let exits = early_exits(tree, &flow.statements, &flow.control, &repetitions);
-    for ((first, end, of_loop), exits) in ranges.into_iter().zip(exits) {
-        while open.len() > 1 && open.last().is_some_and(|&around| regions[around].end < first) {
+    for ((first, end, do_loop), exits) in ranges.into_iter().zip(exits) {
+        while open.len() > 1 && open.last().is_some_and(|&outer_region| regions[outer_region].end < first) {
             open.pop();
         }
         if limits::exceeds!(open.len(), MAX_DEPTH) {
             return Err(NotAnalysed::TooManyLoops);
         }
-        let region = LoopRegion { parent: open.last().copied(), first, end, of_loop, exits, ..LoopRegion::default() };
+        let region =
+            LoopRegion { parent: open.last().copied(), first, end, of_loop: do_loop, exits, ..LoopRegion::default() };
         open.push(regions.push(region));
     }
     let blocks = &flow.control.blocks;
     for (source, target) in edges(flow).filter(|(source, target)| target <= source) {
         let (from, to) = (blocks[source].last, blocks[target].first);
-        if let Some(around) = regions.iter_mut().rfind(|region| region.first <= to && from <= region.end)
-            && around.first != to
-            && !around.reentries.contains(&target)
+        if let Some(enclosing_region) = regions.iter_mut().rfind(|region| region.first <= to && from <= region.end)
+            && enclosing_region.first != to
+            && !enclosing_region.reentries.contains(&target)
         {
-            around.reentries.push(target);
+            enclosing_region.reentries.push(target);
         }
     }
     Ok(regions)
@@ -203,18 +204,18 @@ type PositionRange = (FlowPosition, FlowPosition, Option<LoopId>);
 
 fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalysed> {
     let is_do = |id: LoopId| {
-        let of = &flow.loops.loops[id];
-        matches!(tree.statements[of.header].kind, StatementKind::Do { .. })
+        let flow_loop = &flow.loops.loops[id];
+        matches!(tree.statements[flow_loop.header].kind, StatementKind::Do { .. })
     };
-    let of_do = flow.loops.loops.indices().filter(|&id| is_do(id));
+    let do_loops = flow.loops.loops.indices().filter(|&id| is_do(id));
     let mut loops: Vec<PositionRange> =
-        of_do.map(|id| (flow.loops.loops[id].first, flow.loops.loops[id].end, Some(id))).collect();
+        do_loops.map(|id| (flow.loops.loops[id].first, flow.loops.loops[id].end, Some(id))).collect();
     let blocks = &flow.control.blocks;
     let jumps: Vec<_> = edges(flow).map(|(source, target)| (blocks[source], blocks[target].first)).collect();
-    let into = |first, end| {
+    let jumps_into = |first, end| {
         jumps.iter().filter(move |&&(from, to)| first < to && to <= end && !(first..=end).contains(&from.last))
     };
-    if loops.iter().any(|&(first, end, _)| into(first, end).next().is_some()) {
+    if loops.iter().any(|&(first, end, _)| jumps_into(first, end).next().is_some()) {
         return Err(NotAnalysed::JumpIntoLoop);
     }
     let is_by_goto =
@@ -226,11 +227,11 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
     // Each region grows to cover the regions that overlap it and the jumps into it, until all regions nest.
     loop {
         let mut changed = false;
-        for at in 0..by_goto.len() {
-            let (mut first, mut end) = by_goto[at];
-            first = into(first, end).map(|(from, _)| from.first).fold(first, Ord::min);
-            let others = loops.iter().map(|&(first, end, _)| (first, end)).chain(by_goto.iter().copied());
-            for (other_first, other_end) in others.collect::<Vec<_>>() {
+        for index in 0..by_goto.len() {
+            let (mut first, mut end) = by_goto[index];
+            first = jumps_into(first, end).map(|(from, _)| from.first).fold(first, Ord::min);
+            let other_ranges = loops.iter().map(|&(first, end, _)| (first, end)).chain(by_goto.iter().copied());
+            for (other_first, other_end) in other_ranges.collect::<Vec<_>>() {
                 let overlaps = other_first <= end && first <= other_end;
                 let is_nested =
                     (other_first <= first && end <= other_end) || (first <= other_first && other_end <= end);
@@ -238,8 +239,8 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
                     (first, end) = (first.min(other_first), end.max(other_end));
                 }
             }
-            changed |= by_goto[at] != (first, end);
-            by_goto[at] = (first, end);
+            changed |= by_goto[index] != (first, end);
+            by_goto[index] = (first, end);
         }
         if !changed {
             break;
@@ -248,7 +249,7 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
     by_goto.sort_unstable();
     by_goto.dedup();
     loops.extend(by_goto.into_iter().map(|(first, end)| (first, end, None)));
-    loops.sort_by_key(|&(first, end, of_loop)| (first, std::cmp::Reverse(end), of_loop.is_some()));
+    loops.sort_by_key(|&(first, end, do_loop)| (first, std::cmp::Reverse(end), do_loop.is_some()));
     Ok(loops)
 }
 
@@ -260,12 +261,12 @@ fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
 /// Returns the regions around a position, outermost first, excluding the unit itself.
 pub(super) fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
     // Inner regions come later, and the regions around one position are nested.
-    let around = regions.iter_enumerated().skip(1);
-    around.filter(|(_, region)| region.first <= position && position <= region.end).map(|(id, _)| id).collect()
+    let loops = regions.iter_enumerated().skip(1);
+    loops.filter(|(_, region)| region.first <= position && position <= region.end).map(|(id, _)| id).collect()
 }
 
-/// Returns whether `region` is `around` or lies inside it.
-pub(super) fn is_within(regions: &LoopRegions, region: LoopRegionId, around: LoopRegionId) -> bool {
+/// Returns whether `region` is `ancestor` or lies inside it.
+pub(super) fn is_within(regions: &LoopRegions, region: LoopRegionId, ancestor: LoopRegionId) -> bool {
     // A region comes after its parent.
-    std::iter::successors(Some(region), |&id| regions[id].parent).find(|&id| id <= around) == Some(around)
+    std::iter::successors(Some(region), |&id| regions[id].parent).find(|&id| id <= ancestor) == Some(ancestor)
 }

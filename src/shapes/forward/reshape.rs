@@ -22,30 +22,30 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        places: &[Execution<'_>],
+        executions: &[Execution<'_>],
     ) {
         let flow = self.code.flow;
-        let mut kept: Vec<_> = places
+        let mut candidates: Vec<_> = executions
             .iter()
-            .filter_map(|at| {
-                let id = flow.statements[at.position];
-                Some((at, self.code.assigned_array(id, self.code.tree.statements[id].kind.executed())?))
+            .filter_map(|execution| {
+                let id = flow.statements[execution.position];
+                Some((execution, self.code.assigned_array(id, self.code.tree.statements[id].kind.executed())?))
             })
             .collect();
         loop {
-            let count = kept.len();
-            let mut still = Vec::with_capacity(count);
-            for (at, (target, value)) in kept {
-                if self.keeps_shape(state, at, target, value) {
-                    still.push((at, (target, value)));
+            let count = candidates.len();
+            let mut survivors = Vec::with_capacity(count);
+            for (execution, (target, value)) in candidates {
+                if self.keeps_shape(state, execution, target, value) {
+                    survivors.push((execution, (target, value)));
                 } else {
-                    self.havoc_shape(before, state, at, target);
+                    self.havoc_shape(before, state, execution, target);
                 }
             }
-            if still.len() == count {
+            if survivors.len() == count {
                 return;
             }
-            kept = still;
+            candidates = survivors;
         }
     }
 
@@ -54,16 +54,16 @@ impl<'t> SymbolicUnit<'t> {
     fn keeps_shape(
         &mut self,
         state: &SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         target: &'t Reference,
         value: &'t Expression,
     ) -> bool {
-        let mut point = self.point(state, at, self.code.flow.statements[at.position]);
+        let mut point = self.point(state, execution, self.code.flow.statements[execution.position]);
         let Some(shape) = point.shape(value) else { return false };
-        let same = |old: Dimensions| {
+        let has_same_shape = |old: Dimensions| {
             old.len() == shape.len() && old.iter().zip(&shape).all(|(old, new)| old.extent.as_ref() == Some(new))
         };
-        shape.is_empty() || point.dimensions(target).is_some_and(same)
+        shape.is_empty() || point.dimensions(target).is_some_and(has_same_shape)
     }
 
     /// Returns the dimensions of an allocatable array after an array assignment. If the shape is unchanged, so are the
@@ -72,18 +72,21 @@ impl<'t> SymbolicUnit<'t> {
     pub(super) fn reallocated(
         &mut self,
         old: Option<Dimensions>,
-        whole: Option<Dimensions>,
+        source_dimensions: Option<Dimensions>,
         extents: Vec<Term>,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
     ) -> Option<Dimensions> {
         let old = old.filter(|old| old.len() == extents.len());
         let has_shape = |old: &Dimensions| old.iter().zip(&extents).all(|(old, new)| old.extent.as_ref() == Some(new));
         if old.as_ref().is_some_and(has_shape) {
             return old;
         }
-        let region = at.region();
-        let made = extents.into_iter().enumerate().map(|(dimension, extent)| {
-            let new_lower = whole.as_ref().and_then(|whole| whole.get(dimension)).map(|of| of.lower.clone());
+        let region = execution.region();
+        let dimensions = extents.into_iter().enumerate().map(|(dimension, extent)| {
+            let new_lower = source_dimensions
+                .as_ref()
+                .and_then(|dimensions| dimensions.get(dimension))
+                .map(|bounds| bounds.lower.clone());
             let new_lower = new_lower.unwrap_or_else(|| constant(1));
             let lower = match old.as_ref().map(|old| &old[dimension].lower) {
                 Some(lower) if *lower == new_lower => new_lower,
@@ -91,14 +94,14 @@ impl<'t> SymbolicUnit<'t> {
             };
             from_extent(lower, extent)
         });
-        made.collect()
+        dimensions.collect()
     }
 
     pub(super) fn allocate(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         object: &'t Reference,
         options: &'t [(Identifier, Expression)],
@@ -110,8 +113,8 @@ impl<'t> SymbolicUnit<'t> {
             .iter()
             .find(|(name, _)| matches!(names.text(name.name), "source" | "mold"))
             .map(|(_, expression)| expression);
-        let mut point = self.point(before, at, id);
-        let made = match (last.lists.first(), model) {
+        let mut point = self.point(before, execution, id);
+        let new_dimensions = match (last.lists.first(), model) {
             (Some(list), _) => allocated_bounds(&mut point, &list.items),
             (None, Some(model)) => match point.whole_array(model) {
                 Some(dimensions) => Some(dimensions),
@@ -121,45 +124,46 @@ impl<'t> SymbolicUnit<'t> {
         };
         // A macro that is not defined may stand for the bounds of several dimensions.
         let rank = self.code.rank_of(&key);
-        let made = made.filter(|dimensions| rank.is_none_or(|rank| usize::from(rank) == dimensions.len()));
+        let new_dimensions =
+            new_dimensions.filter(|dimensions| rank.is_none_or(|rank| usize::from(rank) == dimensions.len()));
         // The shapes recorded for its components predate this allocation.
         self.history.forget_components(state, &key);
-        self.history.set_array(state, &key, made);
+        self.history.set_array(state, &key, new_dimensions);
     }
 
     pub(super) fn point_to(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         target: &'t Reference,
         value: &'t Expression,
     ) {
         let Some(key) = self.code.key_of(id, target) else { return };
         let Some(last) = target.parts.last() else { return };
-        let mut point = self.point(before, at, id);
-        let whole = point.whole_array(value);
-        let extents = match &whole {
-            Some(whole) => whole.iter().map(|dimension| dimension.extent.clone()).collect(),
+        let mut point = self.point(before, execution, id);
+        let source_dimensions = point.whole_array(value);
+        let extents = match &source_dimensions {
+            Some(dimensions) => dimensions.iter().map(|dimension| dimension.extent.clone()).collect(),
             None => point.shape(value),
         };
-        let made = match last.lists.first() {
-            None => match whole {
-                Some(whole) => Some(whole),
+        let new_dimensions = match last.lists.first() {
+            None => match source_dimensions {
+                Some(dimensions) => Some(dimensions),
                 None => extents.and_then(dimensions_of_extents),
             },
             Some(list) => pointer_bounds(&mut point, &list.items, extents),
         };
         self.history.forget_components(state, &key);
-        self.history.set_array(state, &key, made);
+        self.history.set_array(state, &key, new_dimensions);
     }
 
     pub(super) fn associate(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         kind: &'t StatementKind,
     ) {
@@ -172,13 +176,13 @@ impl<'t> SymbolicUnit<'t> {
             let key = ArrayKey { symbol, components: Vec::new() };
             let is_array = self.code.resolved.symbol(symbol).shape.is_some();
             let selector = &association.selector;
-            let mut point = self.point(before, at, id);
+            let mut point = self.point(before, execution, id);
             if is_array {
-                let made = match point.whole_array(selector) {
-                    Some(whole) => Some(whole),
+                let dimensions = match point.whole_array(selector) {
+                    Some(selector_dimensions) => Some(selector_dimensions),
                     None => point.shape(selector).and_then(dimensions_of_extents),
                 };
-                self.history.set_array(state, &key, made);
+                self.history.set_array(state, &key, dimensions);
             } else if point.is_integer(selector) {
                 let value = point.integer(selector);
                 self.history.set_scalar(state, &key, value);
@@ -197,13 +201,13 @@ impl<'t> SymbolicUnit<'t> {
             declared.specs().filter(|(symbol, ..)| self.code.resolved.symbol(*symbol).scope == scope).collect();
         arrays.sort_by_key(|(symbol, ..)| *symbol);
         for (symbol, statement, spec) in arrays {
-            let of = self.code.resolved.symbol(symbol);
-            if of.is_allocatable || of.is_pointer {
+            let array = self.code.resolved.symbol(symbol);
+            if array.is_allocatable || array.is_pointer {
                 continue;
             }
             let key = ArrayKey { symbol, components: Vec::new() };
-            let made = self.declared_dimensions(before, statement, spec, &key);
-            self.history.set_array(state, &key, made);
+            let dimensions = self.declared_dimensions(before, statement, spec, &key);
+            self.history.set_array(state, &key, dimensions);
         }
     }
 
@@ -225,8 +229,8 @@ impl<'t> SymbolicUnit<'t> {
         let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
         let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };
         let symbol = canonical(self.code.resolved, symbol);
-        let moved = self.dimensions(before, id, symbol, from);
-        self.history.set_array(state, &to_key, moved);
+        let dimensions = self.dimensions(before, id, symbol, from);
+        self.history.set_array(state, &to_key, dimensions);
         self.history.set_array(state, &from_key, None);
     }
 }
@@ -251,7 +255,7 @@ pub fn allocated_bounds(point: &mut Point<'_, '_>, items: &[Argument]) -> Option
 /// Evaluates the bounds in a pointer assignment whose target has these extents.
 fn pointer_bounds(point: &mut Point<'_, '_>, items: &[Argument], extents: Option<Vec<Term>>) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(items.len());
-    for (at, item) in items.iter().enumerate() {
+    for (index, item) in items.iter().enumerate() {
         let ArgumentValue::Section(section) = &item.value else { return None };
         let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
         dimensions.push(match &section.upper {
@@ -260,7 +264,7 @@ fn pointer_bounds(point: &mut Point<'_, '_>, items: &[Argument], extents: Option
                 let extent = extent_between(&lower, &upper)?;
                 DimensionBounds { lower, upper: Some(upper), extent: Some(extent) }
             }
-            None => from_extent(lower, extents.as_ref()?.get(at)?.clone())?,
+            None => from_extent(lower, extents.as_ref()?.get(index)?.clone())?,
         });
     }
     Some(dimensions.into())

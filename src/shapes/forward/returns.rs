@@ -26,12 +26,12 @@ impl SymbolicUnit<'_> {
         &mut self,
         state: &SymbolicState,
         position: FlowPosition,
-        reached: Condition,
-        around: &[LoopRegionId],
+        path_condition: Condition,
+        enclosing_loops: &[LoopRegionId],
     ) -> Condition {
-        let is_in = |calls: &[FlowPosition]| calls.binary_search(&position).is_ok();
-        if !is_in(&self.code.flow.effects.calls) && !is_in(&self.code.stopping_calls) {
-            return reached;
+        let is_listed = |calls: &[FlowPosition]| calls.binary_search(&position).is_ok();
+        if !is_listed(&self.code.flow.effects.calls) && !is_listed(&self.code.stopping_calls) {
+            return path_condition;
         }
         let tree = self.code.tree;
         let id = self.code.flow.statements[position];
@@ -42,20 +42,20 @@ impl SymbolicUnit<'_> {
             if is_known_to_stop {
                 self.exits.note_unmodelled_end(id);
             }
-            return reached;
+            return path_condition;
         };
         if !calls.may_stop() || self.code.ends_program(id) {
-            return reached;
+            return path_condition;
         }
-        let mut point = self.point_at(state, id, around, &reached);
-        let called =
+        let mut point = self.point_at(state, id, enclosing_loops, &path_condition);
+        let call_guard =
             if let StatementKind::If { condition, .. } = kind { Some(point.condition(condition)) } else { None };
         let Returns { condition, is_exact } = returns_of(&mut point, procedure);
         let is_modelled = condition == Condition::False || is_exact && calls.callees().count() == 1;
         let has_returned =
-            called.as_ref().map_or(condition.clone(), |called| Condition::implies(called, condition.clone()));
+            call_guard.as_ref().map_or(condition.clone(), |guard| Condition::implies(guard, condition.clone()));
         self.exits.note_return(&has_returned);
-        let sources = Condition::all([reached.clone(), has_returned]);
+        let sources = Condition::all([path_condition.clone(), has_returned]);
         if is_modelled {
             return sources;
         }
@@ -68,12 +68,12 @@ impl SymbolicUnit<'_> {
             matches!(kind, ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectType)
         };
         // After an unconditional call, the following statements are checked as if it returned.
-        if called.is_none() && !constructs.into_iter().any(is_branching) {
+        if call_guard.is_none() && !constructs.into_iter().any(is_branching) {
             return sources;
         }
-        let reads = self.read_by_calls(state, id, around, &reached);
-        let returns = self.unmodelled_return(reads, around, called.as_ref().unwrap_or(&reached));
-        Condition::all([sources, called.map_or(returns.clone(), |called| Condition::implies(&called, returns))])
+        let reads = self.read_by_calls(state, id, enclosing_loops, &path_condition);
+        let returns = self.unmodelled_return(reads, enclosing_loops, call_guard.as_ref().unwrap_or(&path_condition));
+        Condition::all([sources, call_guard.map_or(returns.clone(), |guard| Condition::implies(&guard, returns))])
     }
 
     /// Returns an unmodelled condition that means "the call returns". It depends on the values that the call reads and
@@ -81,15 +81,15 @@ impl SymbolicUnit<'_> {
     fn unmodelled_return(
         &mut self,
         reads: Vec<SymbolicVariable>,
-        around: &[LoopRegionId],
-        called: &Condition,
+        enclosing_loops: &[LoopRegionId],
+        call_guard: &Condition,
     ) -> Condition {
-        let region = around.last().copied().unwrap_or_default();
+        let region = enclosing_loops.last().copied().unwrap_or_default();
         let origin = PlaceOrigin::Data(reads.into());
-        let place =
+        let variable =
             self.store.places.add(PlaceInfo { text: "the call returns".into(), region, origin, definition: None });
-        self.exits.leading_to_calls.insert(place, called.clone());
-        Condition::Logical(place, true)
+        self.exits.leading_to_calls.insert(variable, call_guard.clone());
+        Condition::Logical(variable, true)
     }
 
     /// Returns the variables that a statement's callees may read: their arguments and the shared variables.
@@ -97,8 +97,8 @@ impl SymbolicUnit<'_> {
         &mut self,
         state: &SymbolicState,
         id: StatementId,
-        around: &[LoopRegionId],
-        reached: &Condition,
+        enclosing_loops: &[LoopRegionId],
+        path_condition: &Condition,
     ) -> Vec<SymbolicVariable> {
         let arguments = self.code.calls(id).arguments();
         let is_read = |symbol: &SymbolId| {
@@ -106,7 +106,7 @@ impl SymbolicUnit<'_> {
                 && self.code.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_data())
         };
         let shared: Vec<&ArrayKey> = self.code.mentioned.keys.iter().filter(|key| is_read(&key.symbol)).collect();
-        let mut point = self.point_at(state, id, around, reached);
+        let mut point = self.point_at(state, id, enclosing_loops, path_condition);
         let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
         for key in shared {
             let extents = match self.known_dimensions(state, key) {
@@ -125,47 +125,48 @@ impl SymbolicUnit<'_> {
         &mut self,
         state: &SymbolicState,
         id: StatementId,
-        reached: Condition,
-        around: &[LoopRegionId],
+        path_condition: Condition,
+        enclosing_loops: &[LoopRegionId],
     ) -> Condition {
         let tree = self.code.tree;
         let kind = &tree.statements[id].kind;
         let is_return = matches!(kind.executed(), StatementKind::Return(_));
         if !is_return && !self.code.ends_program(id) {
-            return reached;
+            return path_condition;
         }
-        self.note_end(around, &reached);
+        self.note_end(enclosing_loops, &path_condition);
         let StatementKind::If { condition, .. } = kind else {
             if is_return {
-                self.exits.paths.push((reached.clone(), state.clone()));
+                self.exits.paths.push((path_condition.clone(), state.clone()));
             }
-            return reached;
+            return path_condition;
         };
-        let condition = self.point_at(state, id, around, &reached).condition(condition);
-        self.note_end(around, &condition);
+        let condition = self.point_at(state, id, enclosing_loops, &path_condition).condition(condition);
+        self.note_end(enclosing_loops, &condition);
         if is_return {
-            self.exits.paths.push((Condition::all([reached.clone(), condition.clone()]), state.clone()));
+            self.exits.paths.push((Condition::all([path_condition.clone(), condition.clone()]), state.clone()));
         }
-        Condition::all([reached, condition.not()])
+        Condition::all([path_condition, condition.not()])
     }
 
-    /// Records that whether the enclosing loops run to completion depends on `depends`, the condition under which
+    /// Records that whether the enclosing loops run to completion depends on `exit_condition`, the condition under which
     /// control leaves the unit.
-    fn note_end(&mut self, around: &[LoopRegionId], depends: &Condition) {
-        let ends: Vec<_> = around.iter().filter_map(|&region| self.store.regions[region].ends_normally).collect();
-        for place in ends {
-            self.store.places.add_dependence(place, depends);
+    fn note_end(&mut self, enclosing_loops: &[LoopRegionId], exit_condition: &Condition) {
+        let ends: Vec<_> =
+            enclosing_loops.iter().filter_map(|&region| self.store.regions[region].ends_normally).collect();
+        for variable in ends {
+            self.store.places.add_dependence(variable, exit_condition);
         }
     }
 
     /// Records the path condition at the end of the unit.
-    pub(super) fn note_last(&mut self, block: BlockId, reached: &Condition, state: &SymbolicState) {
+    pub(super) fn note_last(&mut self, block: BlockId, path_condition: &Condition, state: &SymbolicState) {
         let control = &self.code.flow.control;
         let last = self.code.flow.statements[control.blocks[block].last];
         let has_ended =
             matches!(self.code.tree.statements[last].kind, StatementKind::Return(_)) || self.code.ends_program(last);
         if control.successors(block).next().is_none() && !has_ended {
-            self.exits.paths.push((reached.clone(), state.clone()));
+            self.exits.paths.push((path_condition.clone(), state.clone()));
         }
     }
 
@@ -174,17 +175,17 @@ impl SymbolicUnit<'_> {
         let unknown = Returns { condition: Condition::True, is_exact: false };
         // The set of arguments depends on the entry point.
         let is_entry = |id: &StatementId| matches!(self.code.tree.statements[*id].kind, StatementKind::Entry { .. });
-        let all = Condition::any(self.exits.paths.iter().map(|(reached, _)| reached.clone()));
-        if limits::exceeds!(all.size(), MAX_RETURN) || self.code.flow.statements.iter().any(is_entry) {
+        let exit_condition = Condition::any(self.exits.paths.iter().map(|(path_condition, _)| path_condition.clone()));
+        if limits::exceeds!(exit_condition.size(), MAX_RETURN) || self.code.flow.statements.iter().any(is_entry) {
             return unknown;
         }
-        let condition = self.follows_for_entry(&all);
+        let condition = self.follows_for_entry(&exit_condition);
         let may_stop = |id: StatementId| {
             let kind = self.code.tree.statements[id].kind.executed();
             matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
                 || self.code.calls(id).may_stop() && !self.code.ends_program(id)
         };
-        let is_exact = condition == all
+        let is_exact = condition == exit_condition
             && !self.code.flow.effects.calls.iter().any(|&call| may_stop(self.code.flow.statements[call]));
         Returns { condition, is_exact }
     }
@@ -196,10 +197,10 @@ impl SymbolicUnit<'_> {
             Condition::Any(parts) => Condition::any(parts.iter().map(|part| self.follows_for_entry(part))),
             Condition::True | Condition::False => condition.clone(),
             Condition::Compare(..) | Condition::Logical(..) => {
-                let mut places = Vec::new();
-                condition.places(&mut places);
-                let counts = |&place: &_| matches!(self.store.places.info(place).origin, PlaceOrigin::Counted);
-                let counts = places.iter().any(counts);
+                let mut variables = Vec::new();
+                condition.places(&mut variables);
+                let counts = |&variable: &_| matches!(self.store.places.info(variable).origin, PlaceOrigin::Counted);
+                let counts = variables.iter().any(counts);
                 if counts || !self.store.is_of_entry(condition) { Condition::True } else { condition.clone() }
             }
         }
@@ -211,7 +212,7 @@ fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
     let unknown = Returns { condition: Condition::True, is_exact: false };
     let calls = point.unit.code.calls(point.statement);
     let Some(ProcedureCall { site, callees }) = calls.made_by(procedure) else { return unknown };
-    let mut of_each = Vec::new();
+    let mut return_conditions = Vec::new();
     let mut is_exact = callees.len() == 1;
     for callee in callees {
         let Some(callee) = callee else { return unknown };
@@ -222,7 +223,11 @@ fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
             is_exact &= bound.is_some();
             bound.unwrap_or(Condition::True)
         });
-        of_each.push(Condition::all(parts.collect::<Vec<_>>()));
+        return_conditions.push(Condition::all(parts.collect::<Vec<_>>()));
     }
-    if of_each.is_empty() { unknown } else { Returns { condition: Condition::any(of_each), is_exact } }
+    if return_conditions.is_empty() {
+        unknown
+    } else {
+        Returns { condition: Condition::any(return_conditions), is_exact }
+    }
 }

@@ -22,15 +22,15 @@ impl<'t> SymbolicUnit<'t> {
     pub(super) fn assume_stated_facts(&mut self) {
         for fact in self.entry.applied.program.stated {
             let Some(condition) = self.stated_condition(fact, &SymbolicState::default()) else { continue };
-            let known = self.store.with_definitions(condition.clone());
-            if self.solver.is_impossible(&[known]) {
+            let query = self.store.with_definitions(condition.clone());
+            if self.solver.is_impossible(&[query]) {
                 let sources = self.fact_sources(&[condition], &[]);
                 self.stated.contradictions.push(FactContradiction { fact, is_assigned: false, sources });
                 continue;
             }
             let source = format!("the configuration states '{}' ({})", fact.text, fact.place);
-            condition.each_place(|place| {
-                self.entry.applied.add_fact(&mut self.store.places, place, condition.clone(), source.clone())
+            condition.each_place(|variable| {
+                self.entry.applied.add_fact(&mut self.store.places, variable, condition.clone(), source.clone())
             });
             self.stated.assumed.push(fact);
         }
@@ -39,17 +39,21 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the stated facts that are false on entry or at an exit of the unit. Call this after symbolic execution
     /// of the unit.
     pub fn contradicted_facts(&mut self) -> Vec<FactContradiction<'t>> {
-        let mut found = self.stated.contradictions.clone();
+        let mut contradictions = self.stated.contradictions.clone();
         for fact in self.stated.assumed.clone() {
-            let is_broken = self.exits.paths.clone().into_iter().any(|(reached, state)| {
+            let is_broken = self.exits.paths.clone().into_iter().any(|(path_condition, state)| {
                 let Some(condition) = self.stated_condition(fact, &state) else { return false };
-                let holding = self.store.with_definitions(Condition::all([reached.clone(), condition]));
-                let reached = self.store.with_definitions(reached);
-                self.solver.is_impossible(&[holding]) && self.solver.is_possible(&[reached])
+                let fact_query = self.store.with_definitions(Condition::all([path_condition.clone(), condition]));
+                let reachability_query = self.store.with_definitions(path_condition);
+                self.solver.is_impossible(&[fact_query]) && self.solver.is_possible(&[reachability_query])
             });
-            found.extend(is_broken.then_some(FactContradiction { fact, is_assigned: true, sources: Vec::new() }));
+            contradictions.extend(is_broken.then_some(FactContradiction {
+                fact,
+                is_assigned: true,
+                sources: Vec::new(),
+            }));
         }
-        found
+        contradictions
     }
 
     /// Returns a fact as a condition on the values in a state, or `None` if it does not apply to the unit.

@@ -34,44 +34,44 @@ impl Execution<'_> {
 
 impl<'t> SymbolicUnit<'t> {
     /// Executes a statement.
-    pub fn step(&mut self, state: &mut SymbolicState, at: &Execution<'_>) {
+    pub fn step(&mut self, state: &mut SymbolicState, execution: &Execution<'_>) {
         let tree = self.code.tree;
-        let id = self.code.flow.statements[at.position];
+        let id = self.code.flow.statements[execution.position];
         let before = state.clone();
         let kind = &tree.statements[id].kind;
-        self.act(&before, state, at, id, kind);
+        self.act(&before, state, execution, id, kind);
     }
 
     pub(super) fn point<'p>(
         &'p mut self,
         state: &'p SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         statement: StatementId,
     ) -> Point<'p, 't> {
-        let chain = at.chain.to_vec();
+        let chain = execution.chain.to_vec();
         let bound = chain.iter().flat_map(|&region| self.store.regions[region].names.clone()).collect();
-        Point { unit: self, state, statement, chain, reached: at.reached.clone(), bound }
+        Point { unit: self, state, statement, chain, reached: execution.reached.clone(), bound }
     }
 
     fn act(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         kind: &'t StatementKind,
     ) {
         if let StatementKind::If { condition, action } = kind {
-            let value = self.point(before, at, id).condition(condition);
+            let value = self.point(before, execution, id).condition(condition);
             let mut evaluated = before.clone();
-            self.define_what_unknown_may(&mut evaluated, at, id, &StatementKind::IfThen(condition.clone()));
+            self.define_what_unknown_may(&mut evaluated, execution, id, &StatementKind::IfThen(condition.clone()));
             let mut changed = evaluated.clone();
-            self.act(&evaluated, &mut changed, at, id, &action.kind);
-            *state = self.history.join(&[(value.not(), evaluated), (value, changed)], at.region());
+            self.act(&evaluated, &mut changed, execution, id, &action.kind);
+            *state = self.history.join(&[(value.not(), evaluated), (value, changed)], execution.region());
             return;
         }
-        let known = self.apply(before, state, at, id, kind);
-        let renewal = self.history.renewal(at.chain);
+        let known_scalars = self.apply(before, state, execution, id, kind);
+        let renewal = self.history.renewal(execution.chain);
         // Callers can also enter here.
         if let StatementKind::Entry { .. } = kind {
             for symbol in self.code.mentioned.symbols() {
@@ -83,12 +83,12 @@ impl<'t> SymbolicUnit<'t> {
                 self.history.forget_aliases(state, canonical(self.code.resolved, symbol));
             }
         }
-        self.define_what_unknown_may(state, at, id, kind);
-        self.havoc_defined(before, state, at, &known, renewal);
+        self.define_what_unknown_may(state, execution, id, kind);
+        self.havoc_defined(before, state, execution, &known_scalars, renewal);
         if let StatementKind::Call { procedure } = kind {
             self.move_allocation(before, state, id, procedure);
         }
-        self.allocate_by_callee(before, state, at, id, kind);
+        self.allocate_by_callee(before, state, execution, id, kind);
     }
 
     /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.
@@ -96,18 +96,18 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         kind: &'t StatementKind,
     ) -> BTreeSet<ArrayKey> {
-        let mut known: BTreeSet<ArrayKey> = BTreeSet::new();
+        let mut known_scalars: BTreeSet<ArrayKey> = BTreeSet::new();
         match kind {
             StatementKind::Assignment { target, value } if !is_statement_function(self.code.resolved, id, target) => {
-                self.assign(before, state, at, id, target, value, &mut known);
+                self.assign(before, state, execution, id, target, value, &mut known_scalars);
             }
             StatementKind::Allocate { objects, options, .. } => {
                 for object in objects {
-                    self.allocate(before, state, at, id, object, options);
+                    self.allocate(before, state, execution, id, object, options);
                 }
             }
             StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
@@ -118,9 +118,9 @@ impl<'t> SymbolicUnit<'t> {
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                self.point_to(before, state, at, id, target, value);
+                self.point_to(before, state, execution, id, target, value);
             }
-            StatementKind::Associate(_) => self.associate(before, state, at, id, kind),
+            StatementKind::Associate(_) => self.associate(before, state, execution, id, kind),
             StatementKind::Block => self.declare_in_block(before, state, id),
             // The variables that these define get unknown values.
             StatementKind::End { .. }
@@ -162,7 +162,7 @@ impl<'t> SymbolicUnit<'t> {
             | StatementKind::Unparsed(_)
             | declarative!() => {}
         }
-        known
+        known_scalars
     }
 
     #[allow(clippy::too_many_arguments, reason = "they are the statement and its position")]
@@ -170,11 +170,11 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         target: &'t Reference,
         value: &'t Expression,
-        known: &mut BTreeSet<ArrayKey>,
+        known_scalars: &mut BTreeSet<ArrayKey>,
     ) {
         let Some(key) = self.code.key_of(id, target) else { return };
         let last_has_list = target.parts.last().is_some_and(|part| !part.lists.is_empty());
@@ -184,28 +184,28 @@ impl<'t> SymbolicUnit<'t> {
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
             Some(PartClass::Scalar) if is_logical && !self.code.tree.hides(id) => {
-                let truth = self.point(before, at, id).truth(value);
+                let truth = self.point(before, execution, id).truth(value);
                 self.history.set_scalar(state, &key, truth);
-                known.insert(key.clone());
+                known_scalars.insert(key.clone());
             }
             Some(PartClass::Scalar) if is_integer && !self.code.tree.hides(id) => {
-                let mut point = self.point(before, at, id);
+                let mut point = self.point(before, execution, id);
                 let is_number = point.is_integer(value);
                 let term = if is_number { Some(point.integer(value)) } else { None };
                 if let Some(term) = term {
                     self.history.set_scalar(state, &key, term);
-                    known.insert(key.clone());
+                    known_scalars.insert(key.clone());
                 }
             }
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
-                let mut point = self.point(before, at, id);
-                let (old, whole) = (point.dimensions(target), point.whole_array(value));
+                let mut point = self.point(before, execution, id);
+                let (old, source_dimensions) = (point.dimensions(target), point.whole_array(value));
                 let shape = point.shape(value).filter(|_| !point.context().is_defined_assignment(target, value));
                 let new = match shape {
                     // Assigning a scalar does not change the shape.
                     Some(extents) if extents.is_empty() => old,
-                    Some(extents) => self.reallocated(old, whole, extents, at),
-                    None => old.map(|old| self.fresh_dimensions(&key, old.len(), at.region())),
+                    Some(extents) => self.reallocated(old, source_dimensions, extents, execution),
+                    None => old.map(|old| self.fresh_dimensions(&key, old.len(), execution.region())),
                 };
                 self.history.set_array(state, &key, new);
             }
@@ -222,38 +222,38 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
-        known: &BTreeSet<ArrayKey>,
+        execution: &Execution<'_>,
+        known_scalars: &BTreeSet<ArrayKey>,
         renewal: Renewal,
     ) {
         let code = self.code;
         let effects = &code.flow.effects;
-        let calls = effects.calls.binary_search(&at.position).is_ok();
-        let scalars = effects.definitions_at(at.position).iter().map(|definition| ArrayKey {
+        let calls = effects.calls.binary_search(&execution.position).is_ok();
+        let scalars = effects.definitions_at(execution.position).iter().map(|definition| ArrayKey {
             symbol: canonical(code.resolved, effects.variables.symbol(definition.variable)),
             components: effects.variables.components(definition.variable).to_vec(),
         });
-        let arrays = code.mentioned.changed_arrays.get(&at.position).into_iter().flatten().cloned();
+        let arrays = code.mentioned.changed_arrays.get(&execution.position).into_iter().flatten().cloned();
         let mut defined = scalars.chain(arrays).peekable();
         if defined.peek().is_none() && !calls {
             return;
         }
-        let counters = self.counters_at(at);
-        let StatementCalls { kept, changed_shared, reshaped, objects, .. } =
-            code.calls(code.flow.statements[at.position]);
-        for key in defined.chain(objects.iter().cloned()).filter(|key| !kept.contains(key)) {
+        let counters = self.counters_at(execution);
+        let StatementCalls { kept: unchanged_arguments, changed_shared, reshaped, objects, .. } =
+            code.calls(code.flow.statements[execution.position]);
+        for key in defined.chain(objects.iter().cloned()).filter(|key| !unchanged_arguments.contains(key)) {
             for alias in code.associated_with(&key) {
                 self.history.renew_value(state, &alias, renewal);
             }
             // An assignment to a component counts as a definition of the structure, but changes no other component.
-            let is_assigned = known.iter().any(|assigned| {
+            let is_assigned = known_scalars.iter().any(|assigned| {
                 *assigned == key
                     || !calls && assigned.symbol == key.symbol && assigned.components.starts_with(&key.components)
             });
             if !is_assigned && !self.is_constant(key.symbol, &counters) {
                 self.history.renew_value(state, &key, renewal);
                 if calls {
-                    self.note_what_calls_read(before, state, at, &key);
+                    self.note_what_calls_read(before, state, execution, &key);
                 }
             }
         }
@@ -276,13 +276,13 @@ impl<'t> SymbolicUnit<'t> {
     fn define_what_unknown_may(
         &mut self,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         id: StatementId,
         kind: &StatementKind,
     ) {
         for key in self.code.arguments_of_undeclared(id, kind) {
-            if !self.is_constant(key.symbol, &self.counters_at(at)) {
-                let renewal = self.history.renewal(at.chain);
+            if !self.is_constant(key.symbol, &self.counters_at(execution)) {
+                let renewal = self.history.renewal(execution.chain);
                 self.history.renew_value(state, &key, renewal);
             }
         }
@@ -293,20 +293,20 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         before: &SymbolicState,
         state: &SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         key: &ArrayKey,
     ) {
-        let of = self.code.resolved.symbol(key.symbol);
-        let is_logical = key.components.is_empty() && of.type_.is_some_and(|type_| type_.base == BaseType::Logical);
+        let symbol = self.code.resolved.symbol(key.symbol);
+        let is_logical = key.components.is_empty() && symbol.type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let value = if is_logical { self.changed_value(state, key) } else { None };
-        let Some((&Atom::SymbolicVariable(place), 1)) = value.as_ref().and_then(|value| value.single_term()) else {
+        let Some((&Atom::SymbolicVariable(variable), 1)) = value.as_ref().and_then(|value| value.single_term()) else {
             return;
         };
-        let id = self.code.flow.statements[at.position];
+        let id = self.code.flow.statements[execution.position];
         let arguments = self.code.calls(id).arguments();
-        let mut point = self.point(before, at, id);
+        let mut point = self.point(before, execution, id);
         let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
-        self.store.places.add_reads(place, reads);
+        self.store.places.add_reads(variable, reads);
     }
 
     /// Assigns fresh values to everything that the statements may change. They must have the same enclosing loops.
@@ -314,14 +314,14 @@ impl<'t> SymbolicUnit<'t> {
     pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, statements: &[Execution<'_>]) {
         let Some(first) = statements.first() else { return };
         let (renewal, mut applied) = (self.history.renewal(first.chain), BTreeSet::new());
-        for at in statements {
-            self.havoc_implicit(state, at, &mut applied);
-            let id = self.code.flow.statements[at.position];
-            self.havoc_defined(before, state, at, &BTreeSet::new(), renewal);
+        for execution in statements {
+            self.havoc_implicit(state, execution, &mut applied);
+            let id = self.code.flow.statements[execution.position];
+            self.havoc_defined(before, state, execution, &BTreeSet::new(), renewal);
             let kind = self.code.tree.statements[id].kind.executed();
             if self.code.assigned_array(id, kind).is_none() {
                 for reference in self.code.reshaped_by(id, kind) {
-                    self.havoc_shape(before, state, at, reference);
+                    self.havoc_shape(before, state, execution, reference);
                 }
             }
         }
@@ -332,32 +332,33 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
-        at: &Execution<'_>,
+        execution: &Execution<'_>,
         reference: &Reference,
     ) {
-        let id = self.code.flow.statements[at.position];
+        let id = self.code.flow.statements[execution.position];
         let symbol = reference.parts.first().and_then(|part| self.code.resolved.symbol_at(id, part.name.name));
         if let Some(symbol) = symbol {
-            let renewal = self.history.renewal(at.chain);
+            let renewal = self.history.renewal(execution.chain);
             self.history.renew_shapes(before, state, canonical(self.code.resolved, symbol), renewal);
             self.history.forget_aliases(state, canonical(self.code.resolved, symbol));
         }
     }
 
     /// Returns the variables of the loops around a statement.
-    pub(super) fn counters_at(&self, at: &Execution<'_>) -> SmallVec<[SymbolId; 4]> {
-        let loops = at.chain.iter().filter_map(|&region| self.store.regions[region].of_loop);
-        let around = loops.map(|id| &self.code.flow.loops.loops[id]).filter(|found| found.first != at.position);
-        around.filter_map(|found| self.code.counted_by(found.header)).collect()
+    pub(super) fn counters_at(&self, execution: &Execution<'_>) -> SmallVec<[SymbolId; 4]> {
+        let loops = execution.chain.iter().filter_map(|&region| self.store.regions[region].of_loop);
+        let enclosing_loops =
+            loops.map(|id| &self.code.flow.loops.loops[id]).filter(|flow_loop| flow_loop.first != execution.position);
+        enclosing_loops.filter_map(|flow_loop| self.code.counted_by(flow_loop.header)).collect()
     }
 
     /// Returns whether a statement cannot change a variable: a named constant, a dummy argument with INTENT(IN), a
     /// module variable that no callee changes, or one of the `counters` of the enclosing loops.
     pub(super) fn is_constant(&self, symbol: SymbolId, counters: &[SymbolId]) -> bool {
-        let of = self.code.resolved.symbol(symbol);
+        let variable = self.code.resolved.symbol(symbol);
         counters.contains(&symbol)
             || self.entry.applied.is_fixed(symbol)
-            || of.intent == Some(Intent::In)
-            || matches!(of.kind, SymbolKind::Parameter(_))
+            || variable.intent == Some(Intent::In)
+            || matches!(variable.kind, SymbolKind::Parameter(_))
     }
 }

@@ -43,19 +43,19 @@ struct Numbering {
 
 impl Numbering {
     /// Assigns exported numbers to the given variables and to the variables in their definitions.
-    fn take(&mut self, unit: &mut SymbolicUnit<'_>, places: Vec<SymbolicVariable>) {
-        let mut pending = places;
+    fn take(&mut self, unit: &mut SymbolicUnit<'_>, variables: Vec<SymbolicVariable>) {
+        let mut pending = variables;
         let mut new = Vec::new();
-        while let Some(place) = pending.pop() {
-            if self.numbers.contains_key(&place) {
+        while let Some(variable) = pending.pop() {
+            if self.numbers.contains_key(&variable) {
                 continue;
             }
-            self.numbers.insert(place, SymbolicVariable(self.places.len() as u32));
-            let definition = unit.store.definition(place);
+            self.numbers.insert(variable, SymbolicVariable(self.places.len() as u32));
+            let definition = unit.store.definition(variable);
             if let Some(definition) = &definition {
                 definition.places(&mut pending);
             }
-            let info = unit.store.places.info(place).clone();
+            let info = unit.store.places.info(variable).clone();
             let origin = match info.origin {
                 PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => {
                     PlaceOrigin::Opaque(ThinVec::new())
@@ -65,9 +65,9 @@ impl Numbering {
             self.places.push(PlaceInfo { region: LoopRegionId::new(0), origin, ..info });
             new.push(self.places.len() - 1);
         }
-        for at in new {
-            let definition = self.places[at].definition.take();
-            self.places[at].definition = definition.and_then(|definition| self.condition(&definition));
+        for index in new {
+            let definition = self.places[index].definition.take();
+            self.places[index].definition = definition.and_then(|definition| self.condition(&definition));
         }
     }
 
@@ -76,22 +76,22 @@ impl Numbering {
             Condition::All(parts) => (parts, Condition::all),
             Condition::Any(parts) => (parts, Condition::any),
             Condition::True | Condition::False | Condition::Compare(..) | Condition::Logical(..) => {
-                return condition.substitute(&|place| self.numbers.get(&place).map(|&number| place_term(number)));
+                return condition.substitute(&|variable| self.numbers.get(&variable).map(|&number| place_term(number)));
             }
         };
-        if let Some(known) = self.known.get(condition) {
-            return Some(known.clone());
+        if let Some(cached_condition) = self.known.get(condition) {
+            return Some(cached_condition.clone());
         }
-        let made = connect(parts.iter().map(|part| self.condition(part)).collect::<Option<_>>()?);
-        self.known.insert(condition.clone(), made.clone());
-        Some(made)
+        let result = connect(parts.iter().map(|part| self.condition(part)).collect::<Option<_>>()?);
+        self.known.insert(condition.clone(), result.clone());
+        Some(result)
     }
 
     fn term(&mut self, unit: &mut SymbolicUnit<'_>, term: &Term) -> Option<Term> {
-        let mut places = Vec::new();
-        camfort_math::symbolic::places_of(term, &mut places);
-        self.take(unit, places);
-        substitute(term, &|place| self.numbers.get(&place).map(|&number| place_term(number)))
+        let mut variables = Vec::new();
+        camfort_math::symbolic::places_of(term, &mut variables);
+        self.take(unit, variables);
+        substitute(term, &|variable| self.numbers.get(&variable).map(|&number| place_term(number)))
     }
 
     fn allocation(
@@ -113,7 +113,9 @@ impl Numbering {
         options: &AssumptionOptions<'_>,
     ) -> Vec<Assumption> {
         let mut assumptions = Vec::new();
-        for statement in checked.iter().filter(|it| matches!(it.verdict, Verdict::Assumed | Verdict::Undecided(_))) {
+        for statement in
+            checked.iter().filter(|statement| matches!(statement.verdict, Verdict::Assumed | Verdict::Undecided(_)))
+        {
             if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
                 break;
             }
@@ -129,7 +131,7 @@ impl Numbering {
         options: &AssumptionOptions<'_>,
     ) -> Option<Assumption> {
         let open: Vec<&Obligation> = checked.open.iter().map(|&number| &checked.obligations[number]).collect();
-        let (first, others) = open.split_first()?;
+        let (first, other_obligations) = open.split_first()?;
         let guard = Condition::all([checked.reached.clone(), first.guard.clone()]);
         // The obligations of a statement are checked together, so all their instances are exported together.
         let condition = Condition::all(checked.parts.iter().cloned());
@@ -154,7 +156,10 @@ impl Numbering {
             line: tree.source.texts.locate(tree.statements[checked.statement].span).1.line,
             file: options.file.to_path_buf(),
             text: (options.text)(unit, first),
-            others: others.iter().map(|obligation| (obligation.rule, (options.text)(unit, obligation))).collect(),
+            others: other_obligations
+                .iter()
+                .map(|obligation| (obligation.rule, (options.text)(unit, obligation)))
+                .collect(),
             guard,
             condition,
             is_exact,
@@ -163,9 +168,9 @@ impl Numbering {
     }
 
     fn numbered(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
-        let mut places = Vec::new();
-        condition.places(&mut places);
-        self.take(unit, places);
+        let mut variables = Vec::new();
+        condition.places(&mut variables);
+        self.take(unit, variables);
         self.condition(condition)
     }
 }
@@ -208,10 +213,18 @@ pub fn summarise(
 
     let assumptions = numbering.assumptions(unit, checked, options);
     // A proviso that cannot be expressed is not known to hold at any call.
-    let provisos = checked.iter().filter_map(|of| of.proviso.as_ref());
+    let provisos = checked.iter().filter_map(|statement| statement.proviso.as_ref());
     let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();
-    let allocations = unit.allocations().into_iter().filter_map(|it| numbering.allocation(unit, it)).collect();
-    let places = numbering.places;
+    let allocations =
+        unit.allocations().into_iter().filter_map(|allocation| numbering.allocation(unit, allocation)).collect();
+    let variables = numbering.places;
     let parts = SummaryParts { dummies, result, ..parts };
-    ProcedureSummary { returns, allocations, assumptions, provisos, places, ..ProcedureSummary::expected(parts) }
+    ProcedureSummary {
+        returns,
+        allocations,
+        assumptions,
+        provisos,
+        places: variables,
+        ..ProcedureSummary::expected(parts)
+    }
 }

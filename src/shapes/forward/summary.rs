@@ -75,8 +75,8 @@ impl ProcedureSummary {
 
     /// Returns whether the dummy argument at a position occurs in an upper bound of a dummy array.
     pub fn has_size(&self, position: usize) -> bool {
-        let mut is_dummy = |place: SymbolicVariable| {
-            let origin = self.places.get(place.0 as usize).map(|info| &info.origin);
+        let mut is_dummy = |variable: SymbolicVariable| {
+            let origin = self.places.get(variable.0 as usize).map(|info| &info.origin);
             matches!(origin, Some(PlaceOrigin::Entry(entry)) if entry.root == EntryVariable::Dummy(position))
         };
         let dimensions = self.dummies.iter().flat_map(|dummy| dummy.dimensions.iter().flatten());
@@ -157,12 +157,12 @@ impl SharedChanges {
     }
 
     /// Adds the changes of another procedure.
-    pub fn add_all(&mut self, others: &SharedChanges) {
-        self.any |= others.any;
-        self.of_host |= others.of_host;
-        self.in_common |= others.in_common;
+    pub fn add_all(&mut self, changes: &SharedChanges) {
+        self.any |= changes.any;
+        self.of_host |= changes.of_host;
+        self.in_common |= changes.in_common;
         if !self.any {
-            self.of_modules.extend(others.of_modules.iter().cloned());
+            self.of_modules.extend(changes.of_modules.iter().cloned());
         }
         self.limit();
     }
@@ -247,17 +247,17 @@ pub struct Assumption {
 impl Assumption {
     /// Formats all obligations of the statement, any one of which may be the violated one.
     pub fn all_texts(&self) -> String {
-        let others = self.others.iter().map(|(_, text)| text.as_str());
-        let mut texts: Vec<&str> = std::iter::once(self.text.as_str()).chain(others).collect();
+        let other_texts = self.others.iter().map(|(_, text)| text.as_str());
+        let mut texts: Vec<&str> = std::iter::once(self.text.as_str()).chain(other_texts).collect();
         texts.dedup();
         let left = texts.len().saturating_sub(MAX_TEXTS);
         texts.truncate(MAX_TEXTS);
-        let more = if left > 0 { format!(" and {left} more") } else { String::new() };
+        let suffix = if left > 0 { format!(" and {left} more") } else { String::new() };
         let mut text = texts.join(" and ");
         if limits::exceeds!(text.len(), MAX_QUOTED_LENGTH) {
             text.replace_range(text.floor_char_boundary(MAX_QUOTED_LENGTH).., "...");
         }
-        text + &more
+        text + &suffix
     }
 }
 
@@ -284,5 +284,5 @@ pub trait Callees {
 
     /// Records which provisos of the callee hold at a call. A proviso is a condition on the arguments that makes a
     /// finding in the callee harmless.
-    fn note_call(&self, site: &CallSite<'_>, holding: &[bool]);
+    fn note_call(&self, site: &CallSite<'_>, proviso_results: &[bool]);
 }

@@ -22,9 +22,9 @@ struct PrintedConditions;
 
 impl ObligationSource for PrintedConditions {
     fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations {
-        let mut found = StatementObligations::default();
+        let mut collection = StatementObligations::default();
         if let StatementKind::InputOutput(transfer) = &point.unit.code.tree.statements[point.statement].kind {
-            found.obligations.extend(transfer.items.iter().map(|item| Obligation {
+            collection.obligations.extend(transfer.items.iter().map(|item| Obligation {
                 rule: &STATEMENT_NOT_UNDERSTOOD,
                 span: item.span,
                 guard: Condition::True,
@@ -34,7 +34,7 @@ impl ObligationSource for PrintedConditions {
                 tolerance: None,
             }));
         }
-        found
+        collection
     }
 
     fn shape(&self, _: &mut Point<'_, '_>, _: &Expression) -> Option<Vec<Term>> {

@@ -97,8 +97,8 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value.
-    pub fn is_named_constant(&self, place: SymbolicVariable) -> bool {
-        self.entry.is_named_constant(place)
+    pub fn is_named_constant(&self, variable: SymbolicVariable) -> bool {
+        self.entry.is_named_constant(variable)
     }
 
     /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
@@ -121,8 +121,8 @@ impl<'t> SymbolicUnit<'t> {
         match aspect {
             Aspect::Value => self.value(state, &key),
             Aspect::Present | Aspect::Storage => None,
-            Aspect::Extent(at) => self.known_dimensions(state, &key)?.get(at)?.extent.clone(),
-            Aspect::Lower(at) => Some(self.known_dimensions(state, &key)?.get(at)?.lower.clone()),
+            Aspect::Extent(dimension) => self.known_dimensions(state, &key)?.get(dimension)?.extent.clone(),
+            Aspect::Lower(dimension) => Some(self.known_dimensions(state, &key)?.get(dimension)?.lower.clone()),
         }
     }
 }

@@ -57,13 +57,13 @@ impl<'t> SymbolicUnit<'t> {
             self.history.set_scalar(&mut state, &key, value);
         }
         for key in code.mentioned.symbols().map(|symbol| ArrayKey::new(symbol, &[])) {
-            let of = self.code.resolved.symbol(key.symbol);
-            if of.is_allocatable && !of.is_dummy && !of.is_saved && !self.code.is_shared(key.symbol) {
-                let made = self.entry_dimensions(&key);
-                let made = made.and_then(|dimensions| {
+            let variable = self.code.resolved.symbol(key.symbol);
+            if variable.is_allocatable && !variable.is_dummy && !variable.is_saved && !self.code.is_shared(key.symbol) {
+                let entry_dimensions = self.entry_dimensions(&key);
+                let initial_dimensions = entry_dimensions.and_then(|dimensions| {
                     dimensions.iter().map(|dimension| from_extent(constant(1), dimension.extent.clone()?)).collect()
                 });
-                self.history.set_array(&mut state, &key, made);
+                self.history.set_array(&mut state, &key, initial_dimensions);
             }
         }
         state
@@ -74,11 +74,11 @@ impl<'t> SymbolicUnit<'t> {
         &'p mut self,
         state: &'p SymbolicState,
         statement: StatementId,
-        around: &[LoopRegionId],
-        reached: &Condition,
+        enclosing_loops: &[LoopRegionId],
+        path_condition: &Condition,
     ) -> Point<'p, 't> {
-        let bound = around.iter().flat_map(|&region| self.store.regions[region].names.clone()).collect();
-        Point { unit: self, state, statement, chain: around.to_vec(), reached: reached.clone(), bound }
+        let bound = enclosing_loops.iter().flat_map(|&region| self.store.regions[region].names.clone()).collect();
+        Point { unit: self, state, statement, chain: enclosing_loops.to_vec(), reached: path_condition.clone(), bound }
     }
 }
 
@@ -93,92 +93,104 @@ impl BlockWalk<'_, '_> {
     /// Executes a block, if some path reaches it.
     fn execute(&mut self, block: BlockId, visitor: &mut dyn PointVisitor) {
         let Some(edges) = self.pending.remove(&block) else { return };
-        let (mut reached, mut state) = self.enter(block, edges);
-        if reached == Condition::False {
+        let (mut path_condition, mut state) = self.enter(block, edges);
+        if path_condition == Condition::False {
             return;
         }
         let code = self.unit.code;
         let (first, last) = (code.flow.control.blocks[block].first, code.flow.control.blocks[block].last);
-        let around = chain(&self.unit.store.regions, first);
-        self.begin_regions(first, &around, &mut state, &reached);
+        let enclosing_loops = chain(&self.unit.store.regions, first);
+        self.begin_regions(first, &enclosing_loops, &mut state, &path_condition);
         for position in (first.raw()..=last.raw()).map(FlowPosition::from_raw) {
             let (id, unit) = (code.flow.statements[position], &mut *self.unit);
-            let is_header =
-                around.last().is_some_and(|&it| unit.store.regions[it].first == position && unit.is_counted(it));
-            let outer = &around[..around.len() - usize::from(is_header)];
+            let is_header = enclosing_loops
+                .last()
+                .is_some_and(|&region| unit.store.regions[region].first == position && unit.is_counted(region));
+            let outer = &enclosing_loops[..enclosing_loops.len() - usize::from(is_header)];
             unit.havoc_implicit(
                 &mut state,
-                &Execution { position, chain: outer, reached: &reached },
+                &Execution { position, chain: outer, reached: &path_condition },
                 &mut BTreeSet::new(),
             );
             if code.is_inert(position) {
                 continue;
             }
             if code.flow.effects.calls.binary_search(&position).is_ok() && code.changes_in_condition(id) {
-                unit.havoc_at(&state.clone(), &mut state, &[Execution { position, chain: outer, reached: &reached }]);
+                unit.havoc_at(
+                    &state.clone(),
+                    &mut state,
+                    &[Execution { position, chain: outer, reached: &path_condition }],
+                );
             }
-            visitor.statement(&mut unit.point_at(&state, id, outer, &reached));
+            visitor.statement(&mut unit.point_at(&state, id, outer, &path_condition));
             // The header of a loop ends its block.
             if is_header {
-                return self.leave_header(block, &around, &state, &reached);
+                return self.leave_header(block, &enclosing_loops, &state, &path_condition);
             }
             let before = state.clone();
-            unit.step(&mut state, &Execution { position, chain: outer, reached: &reached });
-            reached = unit.after_calls(&before, position, reached, outer);
-            reached = unit.after_end(&before, id, reached, outer);
-            if limits::exceeds!(reached.size(), MAX_PARTS_IN_BLOCK) {
-                reached = unit.store.named_if_long(reached, outer.last().copied().unwrap_or_default());
+            unit.step(&mut state, &Execution { position, chain: outer, reached: &path_condition });
+            path_condition = unit.after_calls(&before, position, path_condition, outer);
+            path_condition = unit.after_end(&before, id, path_condition, outer);
+            if limits::exceeds!(path_condition.size(), MAX_PARTS_IN_BLOCK) {
+                path_condition = unit.store.named_if_long(path_condition, outer.last().copied().unwrap_or_default());
             }
         }
-        self.unit.note_last(block, &reached, &state);
-        self.leave_block(block, &around, state, &reached);
+        self.unit.note_last(block, &path_condition, &state);
+        self.leave_block(block, &enclosing_loops, state, &path_condition);
     }
 
     /// Enters the loops that begin at a position. For a counted loop, the state changes only after the DO statement.
     fn begin_regions(
         &mut self,
         first: FlowPosition,
-        around: &[LoopRegionId],
+        enclosing_loops: &[LoopRegionId],
         state: &mut SymbolicState,
-        reached: &Condition,
+        path_condition: &Condition,
     ) {
-        for (depth, &region) in around.iter().enumerate() {
-            let of = &mut self.unit.store.regions[region];
-            if of.first != first || of.entered.is_some() {
+        for (depth, &region) in enclosing_loops.iter().enumerate() {
+            let loop_region = &mut self.unit.store.regions[region];
+            if loop_region.first != first || loop_region.entered.is_some() {
                 continue;
             }
-            of.entered = Some(reached.clone());
-            let around = &around[..=depth];
-            if self.unit.is_counted(region) || self.is_skipped(region, around, state) {
+            loop_region.entered = Some(path_condition.clone());
+            let loop_chain = &enclosing_loops[..=depth];
+            if self.unit.is_counted(region) || self.is_skipped(region, loop_chain, state) {
                 continue;
             }
             let before = state.clone();
             for target in self.unit.store.regions[region].reentries.clone() {
-                let edge = self.way_back(&before, reached, region, around);
+                let edge = self.way_back(&before, path_condition, region, loop_chain);
                 self.pending.entry(target).or_default().push(edge);
             }
-            self.unit.begin_region(state, region, around);
-            self.unit.count_while_loop(around, &before, state);
+            self.unit.begin_region(state, region, loop_chain);
+            self.unit.count_while_loop(loop_chain, &before, state);
         }
     }
 
     /// Returns whether a region is a DO WHILE loop whose condition is false on entry, so that the loop changes nothing.
-    fn is_skipped(&mut self, region: LoopRegionId, around: &[LoopRegionId], state: &SymbolicState) -> bool {
-        let (code, of) = (self.unit.code, &self.unit.store.regions[region]);
-        let Some(header) = of.of_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
+    fn is_skipped(&mut self, region: LoopRegionId, enclosing_loops: &[LoopRegionId], state: &SymbolicState) -> bool {
+        let (code, loop_region) = (self.unit.code, &self.unit.store.regions[region]);
+        let Some(header) = loop_region.of_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
         let StatementKind::Do { control: DoControl::While(test), .. } = &code.tree.statements[header].kind else {
             return false;
         };
-        of.reentries.is_empty()
+        loop_region.reentries.is_empty()
             && code.calls(header).all.is_empty()
-            && self.unit.point_at(state, header, around, &Condition::True).condition(test) == Condition::False
+            && self.unit.point_at(state, header, enclosing_loops, &Condition::True).condition(test) == Condition::False
     }
 
     /// Propagates the state from the header of a counted loop into its body and past its end.
-    fn leave_header(&mut self, block: BlockId, around: &[LoopRegionId], state: &SymbolicState, reached: &Condition) {
+    fn leave_header(
+        &mut self,
+        block: BlockId,
+        enclosing_loops: &[LoopRegionId],
+        state: &SymbolicState,
+        path_condition: &Condition,
+    ) {
         let flow = self.unit.code.flow;
         let id = flow.statements[flow.control.blocks[block].last];
-        let (Some(entry), Some(&region)) = (self.unit.enter_counted_loop(id, around, state, reached), around.last())
+        let (Some(entry), Some(&region)) =
+            (self.unit.enter_counted_loop(id, enclosing_loops, state, path_condition), enclosing_loops.last())
         else {
             return;
         };
@@ -194,31 +206,32 @@ impl BlockWalk<'_, '_> {
     }
 
     /// Returns the path condition and the state at the start of a block.
-    fn enter(&mut self, block: BlockId, ways: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
-        let around = chain(&self.unit.store.regions, self.unit.code.flow.control.blocks[block].first);
-        let innermost = around.last().copied().unwrap_or_default();
+    fn enter(&mut self, block: BlockId, edges: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
+        let enclosing_loops = chain(&self.unit.store.regions, self.unit.code.flow.control.blocks[block].first);
+        let innermost = enclosing_loops.last().copied().unwrap_or_default();
         let joined_in = if self.unit.store.regions[innermost].first == self.unit.code.flow.control.blocks[block].first {
             self.unit.store.regions[innermost].parent.unwrap_or_default()
         } else {
             innermost
         };
-        let reached = self.reached(block, &ways);
-        let reached = self.unit.store.named_if_long(reached, joined_in);
-        let pairs: Vec<(Condition, SymbolicState)> = ways.into_iter().map(|way| (way.condition, way.state)).collect();
+        let path_condition = self.reached(block, &edges);
+        let path_condition = self.unit.store.named_if_long(path_condition, joined_in);
+        let pairs: Vec<(Condition, SymbolicState)> =
+            edges.into_iter().map(|edge| (edge.condition, edge.state)).collect();
         let state = self.unit.history.join(&pairs, joined_in);
-        (reached, state)
+        (path_condition, state)
     }
 
     /// Returns the disjunction of the conditions of a block's incoming edges. If these edges include all exits of a
     /// loop, the loop's entry condition replaces their conditions.
-    fn reached(&self, block: BlockId, ways: &[IncomingEdge]) -> Condition {
+    fn reached(&self, block: BlockId, edges: &[IncomingEdge]) -> Condition {
         let blocks = &self.unit.code.flow.control.blocks;
-        let mut conditions: Vec<Option<Condition>> = ways.iter().map(|way| Some(way.condition.clone())).collect();
-        let mut found = Vec::new();
+        let mut conditions: Vec<Option<Condition>> = edges.iter().map(|edge| Some(edge.condition.clone())).collect();
+        let mut entry_conditions = Vec::new();
         for region in self.unit.store.regions.iter().skip(1) {
             let Some(entered) = &region.entered else { continue };
-            let is_inside = |way: &IncomingEdge| {
-                way.source.is_some_and(|source| {
+            let is_inside = |edge: &IncomingEdge| {
+                edge.source.is_some_and(|source| {
                     let first = blocks[source].first;
                     region.first <= first && first <= region.end
                 })
@@ -227,19 +240,19 @@ impl BlockWalk<'_, '_> {
             let is_outside = !(region.first <= blocks[block].first && blocks[block].first <= region.end);
             let all_paths =
                 region.exits.is_left_early() && leads_here_only && is_outside && self.ends_here(region, block);
-            if all_paths && ways.iter().any(is_inside) {
-                let mut took = false;
-                for (way, condition) in ways.iter().zip(&mut conditions) {
-                    if is_inside(way) {
-                        took |= condition.take().is_some();
+            if all_paths && edges.iter().any(is_inside) {
+                let mut has_replaced = false;
+                for (edge, condition) in edges.iter().zip(&mut conditions) {
+                    if is_inside(edge) {
+                        has_replaced |= condition.take().is_some();
                     }
                 }
-                if took {
-                    found.push(entered.clone());
+                if has_replaced {
+                    entry_conditions.push(entered.clone());
                 }
             }
         }
-        Condition::any(found.into_iter().chain(conditions.into_iter().flatten()))
+        Condition::any(entry_conditions.into_iter().chain(conditions.into_iter().flatten()))
     }
 
     /// Returns whether control reaches `block` when a loop completes normally. Also returns `true` if the loop cannot
@@ -260,10 +273,10 @@ impl BlockWalk<'_, '_> {
         before: &SymbolicState,
         entered: &Condition,
         region: LoopRegionId,
-        around: &[LoopRegionId],
+        enclosing_loops: &[LoopRegionId],
     ) -> IncomingEdge {
         let mut state = before.clone();
-        self.unit.havoc_changed(before, &mut state, region, around);
+        self.unit.havoc_changed(before, &mut state, region, enclosing_loops);
         // The condition may depend on any variable.
         let mut reads = Vec::new();
         for key in &self.unit.code.mentioned.keys {
@@ -280,12 +293,18 @@ impl BlockWalk<'_, '_> {
     }
 
     /// Propagates the state from a block to its successors.
-    fn leave_block(&mut self, block: BlockId, around: &[LoopRegionId], state: SymbolicState, reached: &Condition) {
+    fn leave_block(
+        &mut self,
+        block: BlockId,
+        enclosing_loops: &[LoopRegionId],
+        state: SymbolicState,
+        path_condition: &Condition,
+    ) {
         let last = self.unit.code.flow.control.blocks[block].last;
         let mut targets: Vec<BlockId> = self.unit.code.flow.control.successors(block).collect();
         targets.sort_unstable();
         let id = self.unit.code.flow.statements[last];
-        let mut point = self.unit.point_at(&state, id, around, reached);
+        let mut point = self.unit.point_at(&state, id, enclosing_loops, path_condition);
         let conditions = if let StatementKind::Do { control: DoControl::While(condition), .. } =
             &point.unit.code.tree.statements[id].kind
             && targets.len() == 2
@@ -295,8 +314,8 @@ impl BlockWalk<'_, '_> {
             SymbolicUnit::branches(&mut point, last, &targets)
         };
         for (target, condition) in targets.into_iter().zip(conditions) {
-            let condition = Condition::all([reached.clone(), condition]);
-            self.note_early_exit(around, target, &condition);
+            let condition = Condition::all([path_condition.clone(), condition]);
+            self.note_early_exit(enclosing_loops, target, &condition);
             if target > block && condition != Condition::False {
                 self.pending.entry(target).or_default().push(IncomingEdge {
                     source: Some(block),
@@ -308,14 +327,14 @@ impl BlockWalk<'_, '_> {
     }
 
     /// Records that a loop's normal completion depends on the condition of an early exit.
-    fn note_early_exit(&mut self, around: &[LoopRegionId], target: BlockId, condition: &Condition) {
+    fn note_early_exit(&mut self, enclosing_loops: &[LoopRegionId], target: BlockId, condition: &Condition) {
         let to = self.unit.code.flow.control.blocks[target].first;
-        for &region in around {
-            let of = &self.unit.store.regions[region];
-            if (to < of.first || to > of.end)
-                && let Some(place) = of.ends_normally
+        for &region in enclosing_loops {
+            let loop_region = &self.unit.store.regions[region];
+            if (to < loop_region.first || to > loop_region.end)
+                && let Some(variable) = loop_region.ends_normally
             {
-                self.unit.store.places.add_dependence(place, condition);
+                self.unit.store.places.add_dependence(variable, condition);
             }
         }
     }
@@ -329,12 +348,12 @@ fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
     // The values of variables are created when they are read, and must not count as new.
     point.reads(test);
     let first_new = point.unit.store.places.next_variable();
-    let continues = point.condition(test);
-    let (store, ends) = (&point.unit.store, continues.not());
+    let loop_condition = point.condition(test);
+    let (store, ends) = (&point.unit.store, loop_condition.not());
     let is_left_early = store.regions[point.region()].exits.is_left_early();
     let is_informative = |part: &&Condition| {
         is_left_early || !truths(part).into_iter().any(|truth| truth >= first_new && store.is_opaque(truth))
     };
     let ends = Condition::all(ends.conjuncts().iter().filter(is_informative).cloned());
-    vec![continues, ends]
+    vec![loop_condition, ends]
 }

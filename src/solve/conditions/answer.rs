@@ -24,9 +24,13 @@ pub enum Satisfiable {
 /// Converts the values of a linear problem's variables to a model of `condition`. Returns `None` if the values do not
 /// satisfy the condition.
 pub(super) fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
-    let value = |place: SymbolicVariable| problem.variable_of(place).map_or(0, |variable| values[variable as usize]);
-    let holds = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
-    holds.then(|| problem.places().map(|(place, variable)| (place, values[variable as usize])).collect())
+    let value = |symbolic_variable: SymbolicVariable| {
+        problem.variable_of(symbolic_variable).map_or(0, |variable| values[variable as usize])
+    };
+    let is_satisfied = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
+    is_satisfied.then(|| {
+        problem.places().map(|(symbolic_variable, variable)| (symbolic_variable, values[variable as usize])).collect()
+    })
 }
 
 /// The kind of answer that the caller needs.

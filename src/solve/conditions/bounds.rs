@@ -39,8 +39,8 @@ impl VariableBounds {
     /// Returns the greatest value of `factor * variable` within the variable's bounds, or `None` if there is no known
     /// limit.
     fn greatest(&self, variable: Variable, factor: i64) -> Option<i64> {
-        let (least, most) = self.get(variable);
-        let bound = if factor > 0 { most } else { least };
+        let (lower_bound, upper_bound) = self.get(variable);
+        let bound = if factor > 0 { upper_bound } else { lower_bound };
         if bound.abs() >= FAR { None } else { bound.checked_mul(factor) }
     }
 
@@ -64,17 +64,21 @@ impl VariableBounds {
         let mut changed = false;
         for (&variable, factor) in row.terms() {
             let factor = factor * sign;
-            let own = self.greatest(variable, factor);
-            let rest = match (own, unbounded) {
-                (Some(own), 0) => total - own,
+            let contribution = self.greatest(variable, factor);
+            let rest = match (contribution, unbounded) {
+                (Some(contribution), 0) => total - contribution,
                 (None, 1) => total,
                 _ => continue,
             };
             // factor * variable + rest >= 0
-            let (least, most) = self.get(variable);
-            let room = if factor.abs() == 1 { rest } else { rest.div_euclid(factor.abs()) };
-            let new = if factor > 0 { (least.max(room.saturating_neg()), most) } else { (least, most.min(room)) };
-            if new != (least, most) {
+            let (lower_bound, upper_bound) = self.get(variable);
+            let slack = if factor.abs() == 1 { rest } else { rest.div_euclid(factor.abs()) };
+            let new = if factor > 0 {
+                (lower_bound.max(slack.saturating_neg()), upper_bound)
+            } else {
+                (lower_bound, upper_bound.min(slack))
+            };
+            if new != (lower_bound, upper_bound) {
                 self.of[variable as usize] = new;
                 changed = true;
                 self.is_empty |= new.0 > new.1;
@@ -110,16 +114,16 @@ impl VariableBounds {
                 self.is_never_negative(row, 1).then_some(true)
             }
             LinearFormula::Zero(row) => {
-                let differs = self.is_always_negative(row, 1) || self.is_always_negative(row, -1);
+                let is_non_zero = self.is_always_negative(row, 1) || self.is_always_negative(row, -1);
                 let is_zero = self.is_never_negative(row, 1) && self.is_never_negative(row, -1);
-                if differs { Some(false) } else { is_zero.then_some(true) }
+                if is_non_zero { Some(false) } else { is_zero.then_some(true) }
             }
             LinearFormula::All(parts) => {
                 let mut all_hold = true;
                 for part in parts {
                     match self.decide(part) {
                         Some(false) => return Some(false),
-                        known => all_hold &= known == Some(true),
+                        decision => all_hold &= decision == Some(true),
                     }
                 }
                 all_hold.then_some(true)
@@ -129,7 +133,7 @@ impl VariableBounds {
                 for part in parts {
                     match self.decide(part) {
                         Some(true) => return Some(true),
-                        known => none_holds &= known == Some(false),
+                        decision => none_holds &= decision == Some(false),
                     }
                 }
                 none_holds.then_some(false)

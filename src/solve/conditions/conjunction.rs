@@ -57,32 +57,32 @@ impl<'p> Conjunction<'p> {
         }
         for choice in &self.choices {
             let mut first = None;
-            choice.iter().for_each(|of| unite_variables(&mut sets, of, &mut first));
+            choice.iter().for_each(|formula| unite_variables(&mut sets, formula, &mut first));
         }
-        let mut found: Vec<Self> = Vec::new();
+        let mut parts: Vec<Self> = Vec::new();
         // Constraints without variables go to the first part.
         let mut numbers = vec![usize::MAX; variable_count.max(1)];
-        let mut number_of = |variable: Option<Variable>, found: &mut Vec<Self>| {
+        let mut number_of = |variable: Option<Variable>, parts: &mut Vec<Self>| {
             let number = &mut numbers[variable.map_or(0, |variable| sets.find(variable) as usize)];
             if *number == usize::MAX {
-                *number = found.len();
-                found.push(Conjunction::default());
+                *number = parts.len();
+                parts.push(Conjunction::default());
             }
             *number
         };
         for row in self.zero {
-            let number = number_of(row.atoms().next().copied(), &mut found);
-            found[number].zero.push(row);
+            let number = number_of(row.atoms().next().copied(), &mut parts);
+            parts[number].zero.push(row);
         }
         for row in self.not_negative {
-            let number = number_of(row.atoms().next().copied(), &mut found);
-            found[number].not_negative.push(row);
+            let number = number_of(row.atoms().next().copied(), &mut parts);
+            parts[number].not_negative.push(row);
         }
         for choice in self.choices {
-            let number = number_of(choice.iter().find_map(|of| of.first_variable()), &mut found);
-            found[number].choices.push(choice);
+            let number = number_of(choice.iter().find_map(|formula| formula.first_variable()), &mut parts);
+            parts[number].choices.push(choice);
         }
-        found
+        parts
     }
 }
 
@@ -92,18 +92,18 @@ struct Sets(Vec<Variable>);
 impl Sets {
     /// Returns the representative of a variable's set.
     fn find(&mut self, variable: Variable) -> Variable {
-        let mut at = variable;
-        while self.0[at as usize] != at {
-            self.0[at as usize] = self.0[self.0[at as usize] as usize];
-            at = self.0[at as usize];
+        let mut current = variable;
+        while self.0[current as usize] != current {
+            self.0[current as usize] = self.0[self.0[current as usize] as usize];
+            current = self.0[current as usize];
         }
-        at
+        current
     }
 
-    fn unite(&mut self, one: Option<Variable>, other: Variable) {
-        let Some(one) = one else { return };
-        let (one, other) = (self.find(one), self.find(other));
-        self.0[other as usize] = one;
+    fn unite(&mut self, first: Option<Variable>, second: Variable) {
+        let Some(first) = first else { return };
+        let (first_root, second_root) = (self.find(first), self.find(second));
+        self.0[second_root as usize] = first_root;
     }
 }
 
@@ -111,7 +111,7 @@ impl Sets {
 fn unite_variables(sets: &mut Sets, formula: &LinearFormula, first: &mut Option<Variable>) {
     match formula {
         LinearFormula::All(parts) | LinearFormula::Any(parts) => {
-            parts.iter().for_each(|of| unite_variables(sets, of, first))
+            parts.iter().for_each(|part| unite_variables(sets, part, first))
         }
         LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => {
             for &variable in row.atoms() {

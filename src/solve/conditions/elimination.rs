@@ -53,9 +53,9 @@ pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], prefe
         }
     }
     while let Some(variable) = sums.cheapest() {
-        let with = sums.take(variable);
-        for below in with.iter().filter(|sum| sum.coefficient(&variable) > 0) {
-            for above in with.iter().filter(|sum| sum.coefficient(&variable) < 0) {
+        let inequalities = sums.take(variable);
+        for below in inequalities.iter().filter(|sum| sum.coefficient(&variable) > 0) {
+            for above in inequalities.iter().filter(|sum| sum.coefficient(&variable) < 0) {
                 let Some(combined) = combine(below, above, variable) else { return Eliminated::Unclear };
                 if sums.add(combined).is_none() {
                     return Eliminated::Impossible;
@@ -65,7 +65,7 @@ pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], prefe
         if limits::exceeds!(sums.len(), MAX_ROWS) {
             return Eliminated::Unclear;
         }
-        steps.push(EliminationStep::Bounded(variable, with));
+        steps.push(EliminationStep::Bounded(variable, inequalities));
     }
     if give_values(&steps, values).is_some() { Eliminated::Values } else { Eliminated::Unclear }
 }
@@ -73,8 +73,8 @@ pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], prefe
 /// Removes and returns the next equality to eliminate, preferring an equality with a coefficient of 1 or -1.
 fn take_equality(zero: &mut Vec<Row>) -> Option<Row> {
     let has_unit = |sum: &Row| sum.terms().any(|(_, factor)| factor.abs() == 1);
-    let at = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
-    Some(zero.swap_remove(at))
+    let index = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
+    Some(zero.swap_remove(index))
 }
 
 /// Eliminates a variable using an equality. Returns `Some(false)` if the equality is unsatisfiable, and `None` on
@@ -98,13 +98,13 @@ fn eliminate_equality(
         return Some(sums.add(sum).is_some() && sums.add(opposite).is_some());
     };
     // If the coefficient is 1 or -1, adding a multiple of the equality eliminates the variable from another sum.
-    let without =
-        |other: &Row| other.clone().checked_add_multiple(&sum, other.coefficient(&variable).checked_mul(-factor)?);
-    for other in zero.iter_mut().filter(|other| other.coefficient(&variable) != 0) {
-        *other = without(other)?;
+    let eliminate_from =
+        |row: &Row| row.clone().checked_add_multiple(&sum, row.coefficient(&variable).checked_mul(-factor)?);
+    for equality in zero.iter_mut().filter(|row| row.coefficient(&variable) != 0) {
+        *equality = eliminate_from(equality)?;
     }
-    for other in sums.take(variable) {
-        if sums.add(without(&other)?).is_none() {
+    for inequality in sums.take(variable) {
+        if sums.add(eliminate_from(&inequality)?).is_none() {
             return Some(false);
         }
     }
@@ -129,21 +129,21 @@ fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
                 values[*variable as usize] = rest.checked_mul(-sum.coefficient(variable))?;
             }
             EliminationStep::Bounded(variable, sums) => {
-                let (mut least, mut most) = (i64::MIN, i64::MAX);
+                let (mut lower_bound, mut upper_bound) = (i64::MIN, i64::MAX);
                 for sum in sums {
                     let (factor, rest) = (sum.coefficient(variable), value_without(sum, *variable, values)?);
                     if factor > 0 {
                         let opposite = rest.checked_neg()?;
                         let rounded_up = opposite.div_euclid(factor) + i64::from(opposite.rem_euclid(factor) != 0);
-                        least = least.max(rounded_up);
+                        lower_bound = lower_bound.max(rounded_up);
                     } else {
-                        most = most.min(rest.div_euclid(factor.checked_neg()?));
+                        upper_bound = upper_bound.min(rest.div_euclid(factor.checked_neg()?));
                     }
                 }
-                if least > most {
+                if lower_bound > upper_bound {
                     return None;
                 }
-                values[*variable as usize] = values[*variable as usize].clamp(least, most);
+                values[*variable as usize] = values[*variable as usize].clamp(lower_bound, upper_bound);
             }
         }
     }
@@ -152,8 +152,8 @@ fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
 
 /// Evaluates a linear expression, omitting the term of `variable`. Returns `None` on overflow.
 fn value_without(row: &Row, variable: Variable, values: &[i64]) -> Option<i64> {
-    let mut others = row.terms().filter(|(other, _)| **other != variable);
-    others.try_fold(row.constant_term(), |sum, (&other, factor)| {
-        sum.checked_add(factor.checked_mul(*values.get(other as usize)?)?)
+    let mut other_terms = row.terms().filter(|(term_variable, _)| **term_variable != variable);
+    other_terms.try_fold(row.constant_term(), |sum, (&term_variable, factor)| {
+        sum.checked_add(factor.checked_mul(*values.get(term_variable as usize)?)?)
     })
 }

@@ -90,19 +90,21 @@ impl Problem {
 
     /// Returns the solver variable for a symbolic variable. If the symbolic variable is also used as a Boolean, the
     /// result stands for its numeric value.
-    pub(super) fn variable_of(&self, place: SymbolicVariable) -> Option<Variable> {
-        self.variables.get(&Atom::SymbolicVariable(place)).or_else(|| self.truths.get(&place)).copied()
+    pub(super) fn variable_of(&self, variable: SymbolicVariable) -> Option<Variable> {
+        self.variables.get(&Atom::SymbolicVariable(variable)).or_else(|| self.truths.get(&variable)).copied()
     }
 
     /// Returns the symbolic variables with their solver variables.
     pub(super) fn places(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
         let numbers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
-            Atom::SymbolicVariable(place) => Some((*place, variable)),
+            Atom::SymbolicVariable(symbolic_variable) => Some((*symbolic_variable, variable)),
             Atom::Applied(_) => None,
         });
-        let is_number = |place: &SymbolicVariable| self.variables.contains_key(&Atom::SymbolicVariable(*place));
-        let truths = self.truths.iter().filter(move |(place, _)| !is_number(place));
-        numbers.chain(truths.map(|(&place, &variable)| (place, variable)))
+        let is_number = |symbolic_variable: &SymbolicVariable| {
+            self.variables.contains_key(&Atom::SymbolicVariable(*symbolic_variable))
+        };
+        let truths = self.truths.iter().filter(move |(symbolic_variable, _)| !is_number(symbolic_variable));
+        numbers.chain(truths.map(|(&symbolic_variable, &variable)| (symbolic_variable, variable)))
     }
 
     /// Returns a special case of the problem in which every operation is linear. Each divisor is fixed at its entry in
@@ -112,7 +114,7 @@ impl Problem {
         if self.inexact.is_empty() {
             return None;
         }
-        let mut special = Problem {
+        let mut special_case = Problem {
             formulas: self.formulas.clone(),
             variables: self.variables.clone(),
             truths: self.truths.clone(),
@@ -122,17 +124,19 @@ impl Problem {
         for Inexact { operation, result, operands } in &self.inexact {
             let free = if first || *operation != Operation::Product { 0 } else { operands.len().checked_sub(1)? };
             let mut number = 1_i64;
-            for (_, row) in operands.iter().enumerate().filter(|(at, _)| *at != free) {
+            for (_, row) in operands.iter().enumerate().filter(|(index, _)| *index != free) {
                 let value = value_of(row, values)?;
-                special.formulas.push(LinearFormula::Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
+                special_case
+                    .formulas
+                    .push(LinearFormula::Zero(row.clone().checked_add_constant(value.checked_neg()?)?));
                 number = number.checked_mul(value)?;
             }
-            let (operand, by) = (operands.get(free)?, Row::constant(number));
-            let known = match operation {
+            let (operand, divisor) = (operands.get(free)?, Row::constant(number));
+            let constraints = match operation {
                 Operation::Product => vec![LinearFormula::Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
-                Operation::Quotient if number != 0 => quotient(result, operand, &by)?,
-                Operation::Remainder if number != 0 => special.remainder(result, operand, &by)?,
-                Operation::Modulo if number != 0 => special.modulo(result, operand, &by)?,
+                Operation::Quotient if number != 0 => quotient(result, operand, &divisor)?,
+                Operation::Remainder if number != 0 => special_case.remainder(result, operand, &divisor)?,
+                Operation::Modulo if number != 0 => special_case.modulo(result, operand, &divisor)?,
                 Operation::Quotient
                 | Operation::Remainder
                 | Operation::Modulo
@@ -140,20 +144,20 @@ impl Problem {
                 | Operation::Maximum
                 | Operation::Absolute => return None,
             };
-            special.formulas.extend(known);
+            special_case.formulas.extend(constraints);
         }
-        Some(special)
+        Some(special_case)
     }
 
     /// For each variable that is used both as a Boolean and as an integer, adds the constraint that the Boolean is true
     /// exactly if the integer is not 0.
     fn link_truths(&mut self) -> Option<()> {
-        for (&place, &truth) in &self.truths {
-            let Some(&number) = self.variables.get(&Atom::SymbolicVariable(place)) else { continue };
+        for (&variable, &truth) in &self.truths {
+            let Some(&number) = self.variables.get(&Atom::SymbolicVariable(variable)) else { continue };
             let (truth, number) = (Row::atom(truth), Row::atom(number));
-            let yes = LinearFormula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
-            let no = LinearFormula::All(vec![at_most(&truth, 0)?, LinearFormula::Zero(number)]);
-            self.formulas.push(LinearFormula::Any(vec![yes, no]));
+            let true_case = LinearFormula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
+            let false_case = LinearFormula::All(vec![at_most(&truth, 0)?, LinearFormula::Zero(number)]);
+            self.formulas.push(LinearFormula::Any(vec![true_case, false_case]));
         }
         Some(())
     }
@@ -170,8 +174,8 @@ impl Problem {
                     Relation::NotZero => not_zero(&row)?,
                 }
             }
-            Condition::Logical(place, value) => {
-                let truth = self.truth(*place)?;
+            Condition::Logical(variable, value) => {
+                let truth = self.truth(*variable)?;
                 if *value { at_least(&truth, 1)? } else { at_most(&truth, 0)? }
             }
             Condition::All(parts) => LinearFormula::All(self.formulas_of(parts)?),
@@ -193,34 +197,34 @@ impl Problem {
     }
 
     /// Returns a linear expression that is 1 if a symbolic variable is true and 0 if it is false.
-    fn truth(&mut self, place: SymbolicVariable) -> Option<Row> {
-        if let Some(&known) = self.truths.get(&place) {
-            return Some(Row::atom(known));
+    fn truth(&mut self, symbolic_variable: SymbolicVariable) -> Option<Row> {
+        if let Some(&cached_variable) = self.truths.get(&symbolic_variable) {
+            return Some(Row::atom(cached_variable));
         }
         let variable = self.fresh();
-        self.truths.insert(place, variable);
+        self.truths.insert(symbolic_variable, variable);
         let row = Row::atom(variable);
         self.formulas.extend([at_least(&row, 0)?, at_most(&row, 1)?]);
         Some(row)
     }
 
     fn variable(&mut self, atom: &Atom) -> Option<Variable> {
-        if let Some(&known) = self.variables.get(atom) {
-            return Some(known);
+        if let Some(&cached_variable) = self.variables.get(atom) {
+            return Some(cached_variable);
         }
         let variable = self.fresh();
         self.variables.insert(atom.clone(), variable);
-        if let Atom::Applied(of) = atom {
-            self.define(variable, of)?;
+        if let Atom::Applied(application) = atom {
+            self.define(variable, application)?;
         }
         Some(variable)
     }
 
-    /// Adds the constraints that relate the variable `result` to the operands of the non-linear operation `of`.
-    fn define(&mut self, result: Variable, of: &Applied) -> Option<()> {
-        let operands = of.operands.iter().map(|operand| self.row(operand)).collect::<Option<Vec<Row>>>()?;
+    /// Adds the constraints that relate the variable `result` to the operands of the non-linear operation `application`.
+    fn define(&mut self, result: Variable, application: &Applied) -> Option<()> {
+        let operands = application.operands.iter().map(|operand| self.row(operand)).collect::<Option<Vec<Row>>>()?;
         let result = Row::atom(result);
-        let is_exact = match of.operation {
+        let is_exact = match application.operation {
             Operation::Product => false,
             Operation::Quotient | Operation::Remainder | Operation::Modulo => {
                 operands.get(1).is_some_and(|divisor| divisor.as_constant().is_some())
@@ -228,12 +232,12 @@ impl Problem {
             Operation::Minimum | Operation::Maximum | Operation::Absolute => true,
         };
         if !is_exact {
-            let (operation, result, operands) = (of.operation, result.clone(), operands.clone());
+            let (operation, result, operands) = (application.operation, result.clone(), operands.clone());
             self.inexact.push(Inexact { operation, result, operands });
         }
-        let known = match (of.operation, operands.as_slice()) {
-            (Operation::Maximum, all) => extreme(&result, all, 1)?,
-            (Operation::Minimum, all) => extreme(&result, all, -1)?,
+        let constraints = match (application.operation, operands.as_slice()) {
+            (Operation::Maximum, arguments) => extreme(&result, arguments, 1)?,
+            (Operation::Minimum, arguments) => extreme(&result, arguments, -1)?,
             (Operation::Absolute, [operand]) => {
                 let negative = operand.clone().checked_mul(-1)?;
                 extreme(&result, &[operand.clone(), negative], 1)?
@@ -254,7 +258,7 @@ impl Problem {
                 _,
             ) => Vec::new(),
         };
-        self.formulas.extend(known);
+        self.formulas.extend(constraints);
         Some(())
     }
 
@@ -267,18 +271,18 @@ impl Problem {
             let case = |sign: i64| -> Option<LinearFormula> {
                 let (left, result) = (left.clone().checked_mul(sign)?, result.clone().checked_mul(sign)?);
                 let upper = not_negative(minus(right, &result)?.checked_add_constant(-1)?);
-                let within = not_negative(minus(&left, &result)?);
-                Some(LinearFormula::All(vec![not_negative(left), not_negative(result), upper, within]))
+                let within_dividend = not_negative(minus(&left, &result)?);
+                Some(LinearFormula::All(vec![not_negative(left), not_negative(result), upper, within_dividend]))
             };
-            let known = LinearFormula::All(vec![positive, below, LinearFormula::Any(vec![case(1)?, case(-1)?])]);
-            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, known])]);
+            let constraints = LinearFormula::All(vec![positive, below, LinearFormula::Any(vec![case(1)?, case(-1)?])]);
+            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
         };
         let quotient_variable = Row::atom(self.fresh());
         let multiple = quotient_variable.checked_mul(divisor)?;
         let balance = minus(&minus(left, &multiple)?, result)?;
-        let most = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
-        let positive = vec![not_negative(left.clone()), not_negative(result.clone()), at_most(result, most)?];
-        let negative = vec![at_most(left, 0)?, at_most(result, 0)?, at_least(result, most.checked_neg()?)?];
+        let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
+        let positive = vec![not_negative(left.clone()), not_negative(result.clone()), at_most(result, max_remainder)?];
+        let negative = vec![at_most(left, 0)?, at_most(result, 0)?, at_least(result, max_remainder.checked_neg()?)?];
         Some(vec![
             LinearFormula::Zero(balance),
             LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)]),
@@ -288,8 +292,8 @@ impl Problem {
     fn modulo(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
-            let known = LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below]);
-            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, known])]);
+            let constraints = LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below]);
+            return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
         };
         let quotient_variable = Row::atom(self.fresh());
         let balance = minus(&minus(left, &quotient_variable.checked_mul(divisor)?)?, result)?;
@@ -327,40 +331,40 @@ fn not_zero(row: &Row) -> Option<LinearFormula> {
     Some(LinearFormula::Any(vec![at_least(row, 1)?, at_most(row, -1)?]))
 }
 
-fn at_most(row: &Row, most: i64) -> Option<LinearFormula> {
-    Some(not_negative(Row::constant(most).checked_add_multiple(row, -1)?))
+fn at_most(row: &Row, upper_bound: i64) -> Option<LinearFormula> {
+    Some(not_negative(Row::constant(upper_bound).checked_add_multiple(row, -1)?))
 }
 
-fn at_least(row: &Row, least: i64) -> Option<LinearFormula> {
-    Some(not_negative(row.clone().checked_add_constant(least.checked_neg()?)?))
+fn at_least(row: &Row, lower_bound: i64) -> Option<LinearFormula> {
+    Some(not_negative(row.clone().checked_add_constant(lower_bound.checked_neg()?)?))
 }
 
 /// Returns the constraints that make `result` the maximum (`sign` 1) or minimum (`sign` -1) of `operands`: the result
 /// bounds every operand and equals one of them.
 fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
-    let mut known = Vec::new();
+    let mut constraints = Vec::new();
     let mut one_of = Vec::new();
     for operand in operands {
         let distance = minus(result, operand)?.checked_mul(sign)?;
         one_of.push(LinearFormula::Zero(distance.clone()));
-        known.push(not_negative(distance));
+        constraints.push(not_negative(distance));
     }
-    known.push(LinearFormula::Any(one_of));
-    Some(known)
+    constraints.push(LinearFormula::Any(one_of));
+    Some(constraints)
 }
 
 /// Returns the constraints that make `result` the truncated quotient `left / right`. The constraints are exact for a
 /// constant divisor. Otherwise they only place the result between 0 and the dividend.
 fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let Some(divisor) = right.as_constant() else {
-        let within = not_negative(minus(left, result)?);
-        let known = LinearFormula::All(vec![not_negative(result.clone()), within]);
-        return Some(vec![LinearFormula::Any(vec![at_most(left, -1)?, at_most(right, 0)?, known])]);
+        let within_dividend = not_negative(minus(left, result)?);
+        let constraints = LinearFormula::All(vec![not_negative(result.clone()), within_dividend]);
+        return Some(vec![LinearFormula::Any(vec![at_most(left, -1)?, at_most(right, 0)?, constraints])]);
     };
     let rest = minus(left, &result.clone().checked_mul(divisor)?)?;
-    let most = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
-    let positive = vec![not_negative(left.clone()), not_negative(rest.clone()), at_most(&rest, most)?];
-    let negative = vec![at_most(left, 0)?, at_most(&rest, 0)?, at_least(&rest, most.checked_neg()?)?];
+    let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
+    let positive = vec![not_negative(left.clone()), not_negative(rest.clone()), at_most(&rest, max_remainder)?];
+    let negative = vec![at_most(left, 0)?, at_most(&rest, 0)?, at_least(&rest, max_remainder.checked_neg()?)?];
     Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)])])
 }
 
@@ -370,8 +374,9 @@ fn product(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> 
     let grows = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
     let grows = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, grows]);
     let vanishes = |factor: &Row| -> Option<LinearFormula> {
-        let both = LinearFormula::All(vec![LinearFormula::Zero(factor.clone()), LinearFormula::Zero(result.clone())]);
-        Some(LinearFormula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both]))
+        let both_zero =
+            LinearFormula::All(vec![LinearFormula::Zero(factor.clone()), LinearFormula::Zero(result.clone())]);
+        Some(LinearFormula::Any(vec![at_least(factor, 1)?, at_most(factor, -1)?, both_zero]))
     };
     Some(vec![grows, vanishes(left)?, vanishes(right)?])
 }

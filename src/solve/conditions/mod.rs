@@ -86,11 +86,11 @@ impl ConditionSolver {
 
     /// Decides whether a condition is satisfiable. The model has small values if possible.
     pub fn satisfiable(&mut self, condition: &Condition) -> Satisfiable {
-        if let Some(known) = trivial(condition) {
-            return known;
+        if let Some(trivial_answer) = trivial(condition) {
+            return trivial_answer;
         }
-        if let Some(known) = self.known.get(condition) {
-            return known.clone();
+        if let Some(cached_answer) = self.known.get(condition) {
+            return cached_answer.clone();
         }
         let answer = self.decide(condition, Effort::FindSmall);
         if self.known.len() >= MAX_REMEMBERED {
@@ -125,15 +125,15 @@ impl ConditionSolver {
             return Some(true);
         }
         let condition = Condition::all(conditions.iter().cloned());
-        if let Some(&(known, with)) = self.answered.get(&condition)
-            && (known.is_some() || with >= effort)
+        if let Some(&(cached_answer, cached_effort)) = self.answered.get(&condition)
+            && (cached_answer.is_some() || cached_effort >= effort)
         {
-            return known;
+            return cached_answer;
         }
         let can_hold = match trivial(&condition).unwrap_or_else(|| self.decide(&condition, effort)) {
             Satisfiable::Model(model) => {
-                for (place, value) in model {
-                    self.values(effort).replace(place, value);
+                for (variable, value) in model {
+                    self.values(effort).replace(variable, value);
                 }
                 Some(true)
             }
@@ -157,8 +157,8 @@ impl ConditionSolver {
             return Satisfiable::Unknown;
         }
         let question = AnswerKey::new(condition, effort, self.procedure);
-        let known = question.as_ref().and_then(|question| self.shared.get(question));
-        let (answer, work) = known.unwrap_or_else(|| {
+        let cached_answer = question.as_ref().and_then(|question| self.shared.get(question));
+        let (answer, work) = cached_answer.unwrap_or_else(|| {
             let (answer, work) = decided(condition, effort, self.procedure);
             if let Some(question) = question {
                 self.shared.keep(&question, &answer, work);
@@ -182,12 +182,12 @@ fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) 
         DecisionProcedure::Z3 if is_open => (z3::decide(&problem, condition), work + WORK_OF_Z3),
         DecisionProcedure::Native | DecisionProcedure::Z3 => (native, work),
         DecisionProcedure::Both => {
-            let agreed = match (native, z3::decide(&problem, condition)) {
+            let agreed_answer = match (native, z3::decide(&problem, condition)) {
                 (Satisfiable::No, Satisfiable::No) => Satisfiable::No,
                 (model @ Satisfiable::Model(_), Satisfiable::Model(_)) => model,
                 _ => Satisfiable::Unknown,
             };
-            (agreed, work + WORK_OF_Z3)
+            (agreed_answer, work + WORK_OF_Z3)
         }
     }
 }

@@ -46,19 +46,21 @@ pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -
     let mut work = search.cases;
     let mut is_relaxed = false;
     let answer = match outcome {
-        CaseOutcome::Model(found) => Satisfiable::Model(found),
+        CaseOutcome::Model(model) => Satisfiable::Model(model),
         CaseOutcome::Impossible => Satisfiable::No,
         CaseOutcome::GaveUp => Satisfiable::Unknown,
         CaseOutcome::Values => {
             is_relaxed = true;
-            let mut special = |first: bool| {
-                let special = problem.linearised(&search.values, first)?;
-                let mut search = ModelSearch::new(&special, condition, preference, most_cases);
+            let mut solve_special_case = |first: bool| {
+                let special_case = problem.linearised(&search.values, first)?;
+                let mut search = ModelSearch::new(&special_case, condition, preference, most_cases);
                 let outcome = search.start();
                 work += search.cases;
-                if let CaseOutcome::Model(found) = outcome { Some(found) } else { None }
+                if let CaseOutcome::Model(model) = outcome { Some(model) } else { None }
             };
-            special(true).or_else(|| special(false)).map_or(Satisfiable::Unknown, Satisfiable::Model)
+            solve_special_case(true)
+                .or_else(|| solve_special_case(false))
+                .map_or(Satisfiable::Unknown, Satisfiable::Model)
         }
     };
     Decided { answer, is_relaxed, work }
@@ -72,7 +74,7 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
             return false;
         }
         let mut forced = Vec::new();
-        let mut kept = Vec::new();
+        let mut open_choices = Vec::new();
         for mut choice in std::mem::take(&mut conjunction.choices) {
             if choice.iter().any(|part| bounds.decide(part) == Some(true)) {
                 continue;
@@ -81,10 +83,10 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
             match choice.len() {
                 0 => return false,
                 1 => forced.extend(choice.pop()),
-                _ => kept.push(choice),
+                _ => open_choices.push(choice),
             }
         }
-        conjunction.choices = kept;
+        conjunction.choices = open_choices;
         if forced.is_empty() {
             return true;
         }
@@ -132,7 +134,7 @@ impl<'p> ModelSearch<'p> {
         }
         match self.solve(conjunction) {
             CaseOutcome::Values => self.model().map_or(CaseOutcome::Values, CaseOutcome::Model),
-            other => other,
+            outcome => outcome,
         }
     }
 
@@ -156,7 +158,8 @@ impl<'p> ModelSearch<'p> {
                 return CaseOutcome::Impossible;
             }
             let has_values = eliminated == Eliminated::Values;
-            let is_broken = |choice: &Alternatives<'_>| !choice.iter().any(|of| holds(of, &self.values));
+            let is_broken =
+                |choice: &Alternatives<'_>| !choice.iter().any(|alternative| holds(alternative, &self.values));
             if !has_values || part.choices.iter().any(is_broken) {
                 open.push((part, has_values));
             }
@@ -165,8 +168,8 @@ impl<'p> ModelSearch<'p> {
             return CaseOutcome::Values;
         }
         // These values may violate the approximation of an operation and still satisfy the real condition.
-        if let Some(found) = self.model() {
-            return CaseOutcome::Model(found);
+        if let Some(model) = self.model() {
+            return CaseOutcome::Model(model);
         }
         let mut outcome = CaseOutcome::Values;
         for (part, has_values) in open {
@@ -194,7 +197,7 @@ impl<'p> ModelSearch<'p> {
             match self.solve(case) {
                 CaseOutcome::Impossible => {}
                 CaseOutcome::GaveUp => outcome = CaseOutcome::GaveUp,
-                found @ (CaseOutcome::Model(_) | CaseOutcome::Values) => return found,
+                success @ (CaseOutcome::Model(_) | CaseOutcome::Values) => return success,
             }
             if self.cases > self.most_cases {
                 return CaseOutcome::GaveUp;
@@ -209,7 +212,7 @@ impl<'p> ModelSearch<'p> {
 fn next_choice(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
     let is_broken =
         |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));
-    (0..choices.len()).min_by_key(|&at| (!is_broken(&choices[at]), choices[at].len()))
+    (0..choices.len()).min_by_key(|&index| (!is_broken(&choices[index]), choices[index].len()))
 }
 
 /// Whether a formula holds for these values of its variables.

@@ -21,21 +21,21 @@ pub(super) struct Valuation(Vec<i64>);
 
 impl Valuation {
     /// Returns the value of a variable. Unassigned variables have distinct default values.
-    pub(super) fn value(&self, place: SymbolicVariable) -> i64 {
-        self.0.get(place.0 as usize).copied().unwrap_or_else(|| preferred(place.0, Preference::Different))
+    pub(super) fn value(&self, variable: SymbolicVariable) -> i64 {
+        self.0.get(variable.0 as usize).copied().unwrap_or_else(|| preferred(variable.0, Preference::Different))
     }
 
     /// Sets the value of a variable, and returns its previous value.
-    pub(super) fn replace(&mut self, place: SymbolicVariable, value: i64) -> i64 {
-        while self.0.len() <= place.0 as usize {
+    pub(super) fn replace(&mut self, variable: SymbolicVariable, value: i64) -> i64 {
+        while self.0.len() <= variable.0 as usize {
             self.0.push(preferred(self.0.len() as u32, Preference::Different));
         }
-        std::mem::replace(&mut self.0[place.0 as usize], value)
+        std::mem::replace(&mut self.0[variable.0 as usize], value)
     }
 
     /// Returns whether these values satisfy a condition.
     pub(super) fn holds(&self, condition: &Condition) -> bool {
-        condition.holds(&|place| self.value(place)) == Some(true)
+        condition.holds(&|variable| self.value(variable)) == Some(true)
     }
 
     /// Tries to change a few values so that all the conditions hold. Leaves the values unchanged on failure.
@@ -43,8 +43,8 @@ impl Valuation {
         let mut before = Vec::new();
         let is_repaired = self.search(parts, &mut before).is_some();
         if !is_repaired {
-            for (place, value) in before.into_iter().rev() {
-                self.replace(place, value);
+            for (variable, value) in before.into_iter().rev() {
+                self.replace(variable, value);
             }
         }
         is_repaired
@@ -54,7 +54,7 @@ impl Valuation {
     /// changed variable in `before`.
     fn search(&mut self, parts: &[&Condition], before: &mut Vec<(SymbolicVariable, i64)>) -> Option<()> {
         let mut broken: Vec<&Condition> = parts.iter().copied().filter(|part| !self.holds(part)).collect();
-        let (mut changes, mut tried, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut changes, mut trial_violations, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
         let most_steps = MAX_STEPS + broken.len();
         while !broken.is_empty() {
             if before.len() >= most_steps {
@@ -62,67 +62,75 @@ impl Valuation {
             }
             changes.clear();
             self.changes(broken[0], &mut changes);
-            changes.retain(|(place, _)| before.iter().rev().take(KEPT).all(|(changed, _)| changed != place));
+            changes.retain(|(variable, _)| before.iter().rev().take(KEPT).all(|(changed, _)| changed != variable));
             // Prefer the newest variables, because the fewest others depend on them.
-            changes.sort_unstable_by(|one, other| other.cmp(one));
+            changes.sort_unstable_by(|left, right| right.cmp(left));
             changes.dedup();
             let mut best = None;
-            for &(place, value) in changes.iter().take(MAX_CHANGES) {
-                let old = self.replace(place, value);
+            for &(variable, value) in changes.iter().take(MAX_CHANGES) {
+                let old = self.replace(variable, value);
                 let limit = if best.is_some() { fewest.len() } else { usize::MAX };
-                let still = broken.iter().filter(|part| !part.mentions(place));
-                let now = parts.iter().filter(|part| part.mentions(place) && !self.holds(part));
-                tried.clear();
-                tried.extend(still.chain(now).take(limit));
-                self.replace(place, old);
-                if tried.len() < limit {
-                    best = Some((place, value));
-                    std::mem::swap(&mut fewest, &mut tried);
+                let unaffected_violations = broken.iter().filter(|part| !part.mentions(variable));
+                let new_violations = parts.iter().filter(|part| part.mentions(variable) && !self.holds(part));
+                trial_violations.clear();
+                trial_violations.extend(unaffected_violations.chain(new_violations).take(limit));
+                self.replace(variable, old);
+                if trial_violations.len() < limit {
+                    best = Some((variable, value));
+                    std::mem::swap(&mut fewest, &mut trial_violations);
                     if fewest.len() < broken.len() {
                         break;
                     }
                 }
             }
-            let (place, value) = best?;
-            before.push((place, self.replace(place, value)));
+            let (variable, value) = best?;
+            before.push((variable, self.replace(variable, value)));
             std::mem::swap(&mut broken, &mut fewest);
         }
         Some(())
     }
 
-    /// Adds to `found` the pairs of a variable and a new value that may make `condition` true.
-    fn changes(&self, condition: &Condition, found: &mut Vec<(SymbolicVariable, i64)>) {
+    /// Adds to `candidates` the pairs of a variable and a new value that may make `condition` true.
+    fn changes(&self, condition: &Condition, candidates: &mut Vec<(SymbolicVariable, i64)>) {
         match condition {
             Condition::True | Condition::False => {}
-            Condition::Logical(place, value) => found.push((*place, i64::from(*value))),
+            Condition::Logical(variable, value) => candidates.push((*variable, i64::from(*value))),
             Condition::Compare(relation, term) => {
-                if let Some(value) = value_of(term, &|place| self.value(place)) {
-                    self.changes_of_term(*relation, term, value, found);
+                if let Some(value) = value_of(term, &|variable| self.value(variable)) {
+                    self.changes_of_term(*relation, term, value, candidates);
                 }
             }
             Condition::All(parts) => {
-                parts.iter().filter(|part| !self.holds(part)).for_each(|part| self.changes(part, found));
+                parts.iter().filter(|part| !self.holds(part)).for_each(|part| self.changes(part, candidates));
             }
-            Condition::Any(parts) => parts.iter().for_each(|part| self.changes(part, found)),
+            Condition::Any(parts) => parts.iter().for_each(|part| self.changes(part, candidates)),
         }
     }
 
-    /// Adds to `found` the pairs of a variable and a new value that may make a comparison of `term` with 0 true.
+    /// Adds to `candidates` the pairs of a variable and a new value that may make a comparison of `term` with 0 true.
     /// `value` is the current value of `term`.
-    fn changes_of_term(&self, relation: Relation, term: &Term, value: i64, found: &mut Vec<(SymbolicVariable, i64)>) {
+    fn changes_of_term(
+        &self,
+        relation: Relation,
+        term: &Term,
+        value: i64,
+        candidates: &mut Vec<(SymbolicVariable, i64)>,
+    ) {
         for (atom, factor) in term.terms() {
             match atom {
-                Atom::SymbolicVariable(place) => {
-                    let by = change_of(relation, value, factor);
-                    let new = by.filter(|by| *by != 0).and_then(|by| self.value(*place).checked_add(by));
-                    found.extend(new.map(|new| (*place, new)));
+                Atom::SymbolicVariable(variable) => {
+                    let delta = change_of(relation, value, factor);
+                    let new =
+                        delta.filter(|delta| *delta != 0).and_then(|delta| self.value(*variable).checked_add(delta));
+                    candidates.extend(new.map(|new| (*variable, new)));
                 }
-                Atom::Applied(of) => {
-                    let mut places = Vec::new();
-                    of.operands.iter().for_each(|operand| places_of(operand, &mut places));
-                    for place in places {
-                        let either = [self.value(place).checked_sub(value), self.value(place).checked_add(value)];
-                        found.extend(either.into_iter().flatten().map(|new| (place, new)));
+                Atom::Applied(application) => {
+                    let mut variables = Vec::new();
+                    application.operands.iter().for_each(|operand| places_of(operand, &mut variables));
+                    for variable in variables {
+                        let new_values =
+                            [self.value(variable).checked_sub(value), self.value(variable).checked_add(value)];
+                        candidates.extend(new_values.into_iter().flatten().map(|new| (variable, new)));
                     }
                 }
             }

@@ -50,8 +50,8 @@ impl Inequalities {
         let variables = sum.atoms().fold(0, |bits, &variable| bits | bit(variable));
         let signature = Signature { hash: hasher.finish(), variables };
         let mut rows = self.signatures.iter().zip(&self.sums);
-        match rows.position(|(known, row)| *known == signature && row.has_same_terms(&sum)) {
-            Some(at) if self.sums[at].constant_term() > sum.constant_term() => self.sums[at] = sum,
+        match rows.position(|(stored_signature, row)| *stored_signature == signature && row.has_same_terms(&sum)) {
+            Some(index) if self.sums[index].constant_term() > sum.constant_term() => self.sums[index] = sum,
             Some(_) => {}
             None => {
                 sum.terms().for_each(|term| *self.count(term) += 1);
@@ -79,25 +79,26 @@ impl Inequalities {
 
     /// Removes and returns the inequalities in which a variable occurs.
     pub(super) fn take(&mut self, variable: Variable) -> Vec<Row> {
-        let mut kept = 0;
-        for at in 0..self.sums.len() {
-            if self.signatures[at].variables & bit(variable) != 0 && self.sums[at].coefficient(&variable) != 0 {
+        let mut kept_count = 0;
+        for index in 0..self.sums.len() {
+            if self.signatures[index].variables & bit(variable) != 0 && self.sums[index].coefficient(&variable) != 0 {
                 continue;
             }
-            self.sums.swap(kept, at);
-            self.signatures.swap(kept, at);
-            kept += 1;
+            self.sums.swap(kept_count, index);
+            self.signatures.swap(kept_count, index);
+            kept_count += 1;
         }
-        self.signatures.truncate(kept);
-        let taken = self.sums.split_off(kept);
-        taken.iter().flat_map(Row::terms).for_each(|term| *self.count(term) -= 1);
-        taken
+        self.signatures.truncate(kept_count);
+        let removed_rows = self.sums.split_off(kept_count);
+        removed_rows.iter().flat_map(Row::terms).for_each(|term| *self.count(term) -= 1);
+        removed_rows
     }
 
     /// Returns the variable whose elimination creates the fewest new inequalities.
     pub(super) fn cheapest(&self) -> Option<Variable> {
-        let met = self.counts.iter().enumerate().filter(|(_, count)| **count != (0, 0));
-        met.min_by_key(|&(_, &(lower, upper))| u64::from(lower) * u64::from(upper))
+        let occurring_variables = self.counts.iter().enumerate().filter(|(_, count)| **count != (0, 0));
+        occurring_variables
+            .min_by_key(|&(_, &(lower, upper))| u64::from(lower) * u64::from(upper))
             .map(|(variable, _)| variable as Variable)
     }
 }

@@ -53,23 +53,23 @@ impl AnswerKey {
         if condition.size() < SMALLEST {
             return None;
         }
-        let mut places = Vec::new();
-        condition.places(&mut places);
-        places.sort_unstable();
-        places.dedup();
+        let mut variables = Vec::new();
+        condition.places(&mut variables);
+        variables.sort_unstable();
+        variables.dedup();
         let mut bytes = Vec::with_capacity(32 * condition.size());
         bytes.extend([effort as u8, procedure as u8]);
-        write_condition(condition, &places, &mut bytes);
+        write_condition(condition, &variables, &mut bytes);
         let key = XxHash3_128::oneshot(&bytes);
-        Some(AnswerKey { key, places })
+        Some(AnswerKey { key, places: variables })
     }
 }
 
 impl SharedAnswers {
     /// Returns the cached answer to a query, and the work that it took.
     pub fn get(&self, question: &AnswerKey) -> Option<(Satisfiable, u32)> {
-        let kept = self.lock();
-        let Kept { answer, work } = kept.get(&question.key)?;
+        let cache = self.lock();
+        let Kept { answer, work } = cache.get(&question.key)?;
         let answer = match answer {
             KeptAnswer::Model(values) => {
                 let values = question.places.iter().copied().zip(values.iter().copied());
@@ -85,15 +85,15 @@ impl SharedAnswers {
     pub fn keep(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
         let answer = match answer {
             Satisfiable::Model(model) => {
-                let values = question.places.iter().map(|place| model.get(place).copied().unwrap_or_default());
+                let values = question.places.iter().map(|variable| model.get(variable).copied().unwrap_or_default());
                 KeptAnswer::Model(values.collect())
             }
             Satisfiable::No => KeptAnswer::No,
             Satisfiable::Unknown => KeptAnswer::Unknown,
         };
-        let mut kept = self.lock();
-        if kept.len() < MAX_KEPT {
-            kept.insert(question.key, Kept { answer, work });
+        let mut cache = self.lock();
+        if cache.len() < MAX_KEPT {
+            cache.insert(question.key, Kept { answer, work });
         }
     }
 
@@ -107,36 +107,36 @@ impl SharedAnswers {
 /// byte.
 const END: u8 = u8::MAX;
 
-/// Serialises a condition, with each variable replaced by its index in `places`.
-fn write_condition(condition: &Condition, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
+/// Serialises a condition, with each variable replaced by its index in `variables`.
+fn write_condition(condition: &Condition, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     match condition {
         Condition::True => bytes.push(0),
         Condition::False => bytes.push(1),
         Condition::Compare(relation, term) => {
             bytes.extend([2, *relation as u8]);
-            write_term(term, places, bytes);
+            write_term(term, variables, bytes);
         }
-        Condition::Logical(place, value) => {
+        Condition::Logical(variable, value) => {
             bytes.extend([3, u8::from(*value)]);
-            write_place(*place, places, bytes);
+            write_place(*variable, variables, bytes);
         }
         Condition::All(parts) | Condition::Any(parts) => {
             bytes.extend([4, u8::from(matches!(condition, Condition::All(_)))]);
-            parts.iter().for_each(|part| write_condition(part, places, bytes));
+            parts.iter().for_each(|part| write_condition(part, variables, bytes));
             bytes.push(END);
         }
     }
 }
 
-fn write_term(term: &Term, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
+fn write_term(term: &Term, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     bytes.push(0);
     bytes.extend(term.constant_term().to_le_bytes());
     for (atom, factor) in term.terms() {
         match atom {
-            Atom::SymbolicVariable(place) => write_place(*place, places, bytes),
-            Atom::Applied(of) => {
-                bytes.extend([1, of.operation as u8]);
-                of.operands.iter().for_each(|operand| write_term(operand, places, bytes));
+            Atom::SymbolicVariable(variable) => write_place(*variable, variables, bytes),
+            Atom::Applied(application) => {
+                bytes.extend([1, application.operation as u8]);
+                application.operands.iter().for_each(|operand| write_term(operand, variables, bytes));
                 bytes.push(END);
             }
         }
@@ -145,7 +145,7 @@ fn write_term(term: &Term, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     bytes.push(END);
 }
 
-fn write_place(place: SymbolicVariable, places: &[SymbolicVariable], bytes: &mut Vec<u8>) {
+fn write_place(variable: SymbolicVariable, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     bytes.push(0);
-    bytes.extend((places.partition_point(|other| *other < place) as u32).to_le_bytes());
+    bytes.extend((variables.partition_point(|candidate| *candidate < variable) as u32).to_le_bytes());
 }

@@ -16,19 +16,19 @@ const VALUES: std::ops::RangeInclusive<i64> = -4..=8;
 fn linear() -> impl Strategy<Value = Term> {
     let terms = prop::collection::vec((0..PLACES, -3..4_i64), 0..4);
     (terms, -6..7_i64).prop_map(|(terms, number)| {
-        terms.iter().fold(constant(number), |sum, &(place, factor)| {
-            sum.checked_add_multiple(&place_term(SymbolicVariable(place)), factor).expect("small")
+        terms.iter().fold(constant(number), |sum, &(variable, factor)| {
+            sum.checked_add_multiple(&place_term(SymbolicVariable(variable)), factor).expect("small")
         })
     })
 }
 
 fn terms() -> impl Strategy<Value = Term> {
     let operation =
-        (0..7_u8, linear(), linear(), 1..5_i64).prop_filter_map("defined", |(kind, left, right, by)| match kind {
+        (0..7_u8, linear(), linear(), 1..5_i64).prop_filter_map("defined", |(kind, left, right, divisor)| match kind {
             0 => product(&left, &right),
-            1 => quotient(&left, &constant(by)),
-            2 => remainder(&left, &constant(by)),
-            3 => modulo(&left, &constant(by)),
+            1 => quotient(&left, &constant(divisor)),
+            2 => remainder(&left, &constant(divisor)),
+            3 => modulo(&left, &constant(divisor)),
             4 => maximum(vec![left, right]),
             5 => minimum(vec![left, right]),
             _ => remainder(&left, &right),
@@ -40,7 +40,7 @@ fn conditions() -> impl Strategy<Value = Condition> {
     let relation = prop_oneof![Just(Relation::NotNegative), Just(Relation::Zero), Just(Relation::NotZero)];
     let leaf = prop_oneof![
         4 => (relation, terms()).prop_map(|(relation, term)| Condition::compare(relation, term)),
-        1 => (PLACES..PLACES + 2, any::<bool>()).prop_map(|(place, value)| Condition::Logical(SymbolicVariable(place), value)),
+        1 => (PLACES..PLACES + 2, any::<bool>()).prop_map(|(variable, value)| Condition::Logical(SymbolicVariable(variable), value)),
     ];
     leaf.prop_recursive(3, 16, 4, |inner| {
         prop_oneof![
@@ -59,8 +59,8 @@ fn holds_somewhere(condition: &Condition) -> bool {
             values().any(|c| {
                 truths().any(|p| {
                     truths().any(|q| {
-                        let at = [a, b, c, p, q];
-                        condition.holds(&|place| at[place.0 as usize]) == Some(true)
+                        let assignment = [a, b, c, p, q];
+                        condition.holds(&|variable| assignment[variable.0 as usize]) == Some(true)
                     })
                 })
             })
@@ -83,7 +83,7 @@ proptest! {
             match answer {
                 Satisfiable::No => prop_assert!(!expected, "it holds somewhere"),
                 Satisfiable::Model(model) => {
-                    let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
+                    let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
                     prop_assert_eq!(condition.holds(&value), Some(true));
                 }
                 Satisfiable::Unknown => {}
@@ -94,8 +94,8 @@ proptest! {
 }
 
 /// Renumbers the variables of a condition, preserving their order.
-fn renumbered(condition: &Condition, by: u32) -> Condition {
-    condition.substitute(&|place| Some(place_term(SymbolicVariable(place.0 * 3 + by)))).expect("small")
+fn renumbered(condition: &Condition, offset: u32) -> Condition {
+    condition.substitute(&|variable| Some(place_term(SymbolicVariable(variable.0 * 3 + offset)))).expect("small")
 }
 
 proptest! {
@@ -103,18 +103,18 @@ proptest! {
     fn answers_are_shared_between_queries_that_differ_in_variable_numbers(parts in prop::collection::vec(conditions(), 8)) {
         let condition = Condition::all(parts.into_iter().map(|part| Condition::any([part, Condition::Logical(SymbolicVariable(9), true)])));
         let shared = Arc::<SharedAnswers>::default();
-        let ask = |shared: &Arc<SharedAnswers>, condition: &Condition| {
+        let solve = |shared: &Arc<SharedAnswers>, condition: &Condition| {
             ConditionSolver::new(DecisionProcedure::Native, shared.clone()).satisfiable(condition)
         };
-        let first = ask(&shared, &condition);
-        for by in 0..3 {
-            let other = renumbered(&condition, by);
-            let answer = ask(&shared, &other);
-            prop_assert_eq!(&answer, &ask(&Arc::default(), &other), "as if nothing was known");
+        let first = solve(&shared, &condition);
+        for offset in 0..3 {
+            let renumbered_condition = renumbered(&condition, offset);
+            let answer = solve(&shared, &renumbered_condition);
+            prop_assert_eq!(&answer, &solve(&Arc::default(), &renumbered_condition), "as if nothing was known");
             match (&first, &answer) {
                 (Satisfiable::Model(_), Satisfiable::Model(model)) => {
-                    let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
-                    prop_assert_eq!(other.holds(&value), Some(true));
+                    let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
+                    prop_assert_eq!(renumbered_condition.holds(&value), Some(true));
                 }
                 (first, answer) => prop_assert_eq!(first, answer),
             }
@@ -122,38 +122,38 @@ proptest! {
     }
 
     #[test]
-    fn repaired_specifications_hold(condition in conditions(), at in prop::array::uniform5(-4..9_i64)) {
+    fn repaired_specifications_hold(condition in conditions(), initial_values in prop::array::uniform5(-4..9_i64)) {
         let mut values = Valuation::default();
-        for (place, value) in (0..).map(SymbolicVariable).zip(at) {
-            values.replace(place, value);
+        for (variable, value) in (0..).map(SymbolicVariable).zip(initial_values) {
+            values.replace(variable, value);
         }
         if values.repair(&condition.conjuncts().iter().collect::<Vec<_>>()) {
-            prop_assert_eq!(condition.holds(&|place| values.value(place)), Some(true));
+            prop_assert_eq!(condition.holds(&|variable| values.value(variable)), Some(true));
         } else {
-            prop_assert_eq!([0, 1, 2, 3, 4].map(|place| values.value(SymbolicVariable(place))), at);
+            prop_assert_eq!([0, 1, 2, 3, 4].map(|variable| values.value(SymbolicVariable(variable))), initial_values);
         }
     }
 }
 
 #[test]
 fn bounds_queries_are_decided_natively() {
-    let place = |number: u32| place_term(SymbolicVariable(number));
-    let (n, m, i) = (place(0), place(1), place(2));
+    let variable = |number: u32| place_term(SymbolicVariable(number));
+    let (n, m, i) = (variable(0), variable(1), variable(2));
     let at_most = |left: &Term, right: &Term| Condition::at_most(left, right).expect("small");
     let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::default());
     // 1 <= i <= n, n <= m: is i > m possible?
     let range = Condition::all([at_most(&constant(1), &i), at_most(&i, &n), at_most(&n, &m)]);
-    let beyond = Condition::less(&m, &i).expect("small");
-    assert_eq!(solver.satisfiable(&Condition::all([range.clone(), beyond])), Satisfiable::No);
+    let exceeds_bound = Condition::less(&m, &i).expect("small");
+    assert_eq!(solver.satisfiable(&Condition::all([range.clone(), exceeds_bound])), Satisfiable::No);
     // The maximum of 0 and n - 1 is n only for 0.
     let before = n.clone().checked_add_constant(-1).expect("small");
     let extent = maximum(vec![constant(0), before]).expect("defined");
-    let same = Condition::equal(&extent, &n).expect("small");
+    let equality = Condition::equal(&extent, &n).expect("small");
     let positive = at_most(&constant(1), &n);
-    assert_eq!(solver.satisfiable(&Condition::all([same, positive])), Satisfiable::No);
+    assert_eq!(solver.satisfiable(&Condition::all([equality, positive])), Satisfiable::No);
     // For i >= 0, mod(i, 12) is not always in 1..12.
     let month = remainder(&i, &constant(12)).expect("defined");
-    let outside = Condition::less(&month, &constant(1)).expect("small");
-    let inside = at_most(&constant(1), &i);
-    assert!(matches!(solver.satisfiable(&Condition::all([outside, inside])), Satisfiable::Model(_)));
+    let outside_range = Condition::less(&month, &constant(1)).expect("small");
+    let positive_counter = at_most(&constant(1), &i);
+    assert!(matches!(solver.satisfiable(&Condition::all([outside_range, positive_counter])), Satisfiable::Model(_)));
 }

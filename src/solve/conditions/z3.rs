@@ -23,10 +23,10 @@ const STACK: usize = 8 << 20;
 /// Z3's progress and models depend on the earlier queries in its context, and would therefore depend on thread
 /// scheduling. A context belongs to a thread, so each query runs on a new thread.
 pub(super) fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
-    let ask = || decide_in_this_context(problem, condition);
-    thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, ask) {
-        Ok(asking) => asking.join().unwrap_or_else(|reason| panic::resume_unwind(reason)),
-        Err(_) => ask(),
+    let solve = || decide_in_this_context(problem, condition);
+    thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, solve) {
+        Ok(solver_thread) => solver_thread.join().unwrap_or_else(|reason| panic::resume_unwind(reason)),
+        Err(_) => solve(),
     })
 }
 
@@ -47,8 +47,8 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
             Satisfiable::Unknown
         }
         SatResult::Sat => {
-            let found = solver.get_model();
-            let value = |variable: &Int| found.as_ref()?.eval(variable, true)?.as_i64();
+            let z3_model = solver.get_model();
+            let value = |variable: &Int| z3_model.as_ref()?.eval(variable, true)?.as_i64();
             let values = variables.iter().map(value).collect::<Option<Vec<i64>>>();
             let model = values.and_then(|values| model(problem, condition, &values));
             model.map_or(Satisfiable::Unknown, Satisfiable::Model)
@@ -57,10 +57,10 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
 }
 
 fn encoded(formula: &LinearFormula, variables: &[Int]) -> Bool {
-    let each = |parts: &[LinearFormula]| parts.iter().map(|part| encoded(part, variables)).collect::<Vec<Bool>>();
+    let encode_all = |parts: &[LinearFormula]| parts.iter().map(|part| encoded(part, variables)).collect::<Vec<Bool>>();
     match formula {
-        LinearFormula::All(parts) => Bool::and(&each(parts)),
-        LinearFormula::Any(parts) => Bool::or(&each(parts)),
+        LinearFormula::All(parts) => Bool::and(&encode_all(parts)),
+        LinearFormula::Any(parts) => Bool::or(&encode_all(parts)),
         LinearFormula::NotNegative(row) => encoded_row(row, variables).ge(Int::from_i64(0)),
         LinearFormula::Zero(row) => encoded_row(row, variables).eq(Int::from_i64(0)),
     }

@@ -46,25 +46,25 @@ impl Prescanner<'_> {
             LexicalContext::Hollerith(_) => return line,
         };
         let mut line = line;
-        let mut at = 0;
-        while let Some(&byte) = line.get(at) {
+        let mut position = 0;
+        while let Some(&byte) = line.get(position) {
             match (quote, byte) {
                 (Some(delimiter), _) => quote = (byte != delimiter).then_some(delimiter),
                 (None, b'\'' | b'"') => quote = Some(byte),
                 (None, b'!') => break,
                 // Nothing in Fortran looks like this, except `/*(…)` at the end of a FORMAT.
-                (None, b'/') if line[at..].starts_with(b"/*") && line.get(at + 2) != Some(&b'(') => {
-                    let closed = memmem::find(&line[at + 2..], b"*/").map(|length| at + length + 4);
+                (None, b'/') if line[position..].starts_with(b"/*") && line.get(position + 2) != Some(&b'(') => {
+                    let closed = memmem::find(&line[position + 2..], b"*/").map(|length| position + length + 4);
                     let Some(end) = closed.or_else(|| frame.begin_c_comment(bytes).then_some(line.len())) else {
                         break;
                     };
-                    line.to_mut()[at..end].fill(b' ');
-                    at = end;
+                    line.to_mut()[position..end].fill(b' ');
+                    position = end;
                     continue;
                 }
                 _ => {}
             }
-            at += 1;
+            position += 1;
         }
         line
     }

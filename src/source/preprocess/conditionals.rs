@@ -34,7 +34,9 @@ impl Conditional {
 /// Returns whether a line holds nothing but one character constant.
 pub(super) fn is_character_constant(line: &[u8]) -> bool {
     match line.trim_ascii() {
-        [quote @ (b'\'' | b'"'), rest @ ..] => memchr::memchr(*quote, rest).is_some_and(|at| at + 1 == rest.len()),
+        [quote @ (b'\'' | b'"'), rest @ ..] => {
+            memchr::memchr(*quote, rest).is_some_and(|index| index + 1 == rest.len())
+        }
         _ => false,
     }
 }
@@ -46,12 +48,12 @@ impl Prescanner<'_> {
         let was_skipping = self.preprocessor.is_skipping();
         match name {
             b"if" | b"ifdef" | b"ifndef" => {
-                let holds = !was_skipping && self.condition_holds(name, rest, span);
+                let is_true = !was_skipping && self.condition_holds(name, rest, span);
                 self.preprocessor.conditionals.push(Conditional {
                     span,
                     parent_active: !was_skipping,
-                    taken: holds,
-                    active: holds,
+                    taken: is_true,
+                    active: is_true,
                     is_first_branch: true,
                     has_else: false,
                 });
@@ -94,10 +96,10 @@ impl Prescanner<'_> {
         if !is_character_constant(text) || !begins_statement {
             return false;
         }
-        let said = String::from_utf8_lossy(text).into_owned();
+        let message = String::from_utf8_lossy(text).into_owned();
         let reason = match self.missing_name(conditional) {
-            Some(name) => format!("Compilation fails unless '{name}' is defined (-D {name}): {said}"),
-            None => format!("Compilation fails here: {said}"),
+            Some(name) => format!("Compilation fails unless '{name}' is defined (-D {name}): {message}"),
+            None => format!("Compilation fails here: {message}"),
         };
         let start = offset + column as u32;
         self.preprocessor_note(Span::new(start, start + text.len() as u32), reason);
@@ -107,8 +109,8 @@ impl Prescanner<'_> {
     /// Returns whether a definition in the current branch gives a macro a default value, as `#define NX 36` does after
     /// `#ifndef NX`.
     pub(super) fn is_default_definition(&self, definition: &Macro) -> bool {
-        let tested = self.preprocessor.conditionals.last().and_then(|conditional| self.missing_name(conditional));
-        !definition.body.is_empty() && tested.is_some_and(|name| name.as_bytes() == definition.name)
+        let tested_macro = self.preprocessor.conditionals.last().and_then(|conditional| self.missing_name(conditional));
+        !definition.body.is_empty() && tested_macro.is_some_and(|name| name.as_bytes() == definition.name)
     }
 
     /// Returns the macro whose definition would disable the current branch, if that is obvious: X in `#ifndef X`, `#if
@@ -122,10 +124,10 @@ impl Prescanner<'_> {
         let is_negated = name == b"ifndef" || rest.starts_with(b"!");
         let rest = rest.strip_prefix(b"!").unwrap_or(rest).trim_ascii_start();
         let rest = rest.strip_prefix(b"defined").filter(|_| name == b"if").unwrap_or(rest).trim_ascii_start();
-        let inside = rest.strip_prefix(b"(").and_then(|rest| rest.strip_suffix(b")")).unwrap_or(rest).trim_ascii();
-        let is_name = !inside.is_empty() && inside.iter().all(|&byte| is_word_byte(byte));
+        let operand = rest.strip_prefix(b"(").and_then(|rest| rest.strip_suffix(b")")).unwrap_or(rest).trim_ascii();
+        let is_name = !operand.is_empty() && operand.iter().all(|&byte| is_word_byte(byte));
         let in_branch = if is_negated { conditional.is_first_branch } else { conditional.has_else };
-        (is_name && in_branch).then(|| String::from_utf8_lossy(inside).into_owned())
+        (is_name && in_branch).then(|| String::from_utf8_lossy(operand).into_owned())
     }
 
     /// Closes the conditionals that are still open at the end of a file.
@@ -163,11 +165,11 @@ impl Prescanner<'_> {
         if has_else {
             self.unbalanced(span, "Branch after #else");
         }
-        let holds = may_be_active && !has_else && (name == b"else" || self.condition_holds(b"if", rest, span));
+        let is_active = may_be_active && !has_else && (name == b"else" || self.condition_holds(b"if", rest, span));
         if let Some(last) = self.preprocessor.conditionals.last_mut() {
-            last.active = holds;
+            last.active = is_active;
             last.is_first_branch = false;
-            last.taken |= holds;
+            last.taken |= is_active;
             last.has_else |= name == b"else";
         }
     }

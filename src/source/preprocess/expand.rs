@@ -52,23 +52,23 @@ pub(super) enum ListEnd {
 impl ArgumentScan {
     /// Continues scanning the argument list in the next piece of text.
     pub(super) fn read(&mut self, text: &[u8]) -> ListEnd {
-        let mut at = 0;
+        let mut position = 0;
         if self.depth == 0 {
             let Some(skip) = first_nonblank(text) else { return ListEnd::Further };
             if text[skip] != b'(' {
                 return ListEnd::Missing;
             }
-            at = skip;
+            position = skip;
         }
-        while at < text.len() {
-            match text[at] {
+        while position < text.len() {
+            match text[position] {
                 b'(' => self.depth += 1,
                 b')' => self.depth -= 1,
                 _ => {}
             }
-            at = token(text, at).1;
+            position = token(text, position).1;
             if self.depth == 0 {
-                return ListEnd::Before(at);
+                return ListEnd::Before(position);
             }
         }
         ListEnd::Further
@@ -101,17 +101,17 @@ pub(super) enum Token {
 }
 
 /// Returns the token at an index, and the index after it.
-pub(super) fn token(text: &[u8], at: usize) -> (Token, usize) {
-    let rest = &text[at..];
+pub(super) fn token(text: &[u8], position: usize) -> (Token, usize) {
+    let rest = &text[position..];
     match rest[0] {
         quote @ (b'\'' | b'"') => {
             let length = memchr::memchr(quote, &rest[1..]).map_or(rest.len(), |length| length + 2);
-            (Token::Opaque, at + length)
+            (Token::Opaque, position + length)
         }
-        b'0'..=b'9' => (Token::Opaque, at + hollerith_extent(rest).unwrap_or_else(|| word_length(rest))),
-        HIDDEN => (Token::Opaque, at + 1 + word_length(&rest[1..])),
-        byte if is_word_byte(byte) => (Token::Name, at + word_length(rest)),
-        _ => (Token::Other, at + 1),
+        b'0'..=b'9' => (Token::Opaque, position + hollerith_extent(rest).unwrap_or_else(|| word_length(rest))),
+        HIDDEN => (Token::Opaque, position + 1 + word_length(&rest[1..])),
+        byte if is_word_byte(byte) => (Token::Name, position + word_length(rest)),
+        _ => (Token::Other, position + 1),
     }
 }
 
@@ -141,8 +141,8 @@ impl MacroTable {
             MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
         let limit = expansion.left;
         let expanded = expansion.expand(text);
-        let used = limit - expansion.left;
-        self.fuel = self.fuel.saturating_sub(used);
+        let spent_fuel = limit - expansion.left;
+        self.fuel = self.fuel.saturating_sub(spent_fuel);
         expanded.map(|expanded| without_marks(expanded.text))
     }
 
@@ -159,13 +159,13 @@ impl MacroTable {
             MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
         let limit = expansion.left;
         let expanded = expansion.expand_use(definition, text, name_end);
-        let used = limit - expansion.left;
-        self.fuel = self.fuel.saturating_sub(used);
+        let spent_fuel = limit - expansion.left;
+        self.fuel = self.fuel.saturating_sub(spent_fuel);
         let ExpandedUse { expanded: Expanded { text: expanded, open }, after } = expanded?;
         if let Some(name) = open.filter(|_| may_go_on) {
             let mut list = ArgumentScan::default();
-            let listed = name + word_length(&expanded[name..]);
-            if list.read(&expanded[listed..]) == ListEnd::Further && list.read(&text[after..]) == ListEnd::Further {
+            let list_start = name + word_length(&expanded[name..]);
+            if list.read(&expanded[list_start..]) == ListEnd::Further && list.read(&text[after..]) == ListEnd::Further {
                 return Err(ExpansionError::Incomplete(list));
             }
         }
@@ -190,9 +190,9 @@ struct MacroExpansion<'t> {
 
 impl MacroExpansion<'_> {
     fn spend(&mut self, bytes: usize) -> Result<(), ExpansionError> {
-        let enough = self.left > bytes;
+        let has_enough_fuel = self.left > bytes;
         self.left = self.left.saturating_sub(bytes + 1);
-        if enough { Ok(()) } else { Err(ExpansionError::TooLarge) }
+        if has_enough_fuel { Ok(()) } else { Err(ExpansionError::TooLarge) }
     }
 
     fn is_hidden(&self, definition: &Macro) -> bool {
@@ -207,11 +207,11 @@ impl MacroExpansion<'_> {
         self.depth += 1;
         let mut out = Vec::with_capacity(text.len());
         let mut open = None;
-        let mut at = 0;
-        while at < text.len() {
-            let (kind, end) = token(text, at);
-            let word = &text[at..end];
-            at = end;
+        let mut position = 0;
+        while position < text.len() {
+            let (kind, end) = token(text, position);
+            let word = &text[position..end];
+            position = end;
             let definition = if kind == Token::Name { self.table.get(word) } else { None };
             let Some(definition) = definition else {
                 out.extend_from_slice(word);
@@ -223,10 +223,10 @@ impl MacroExpansion<'_> {
                 continue;
             }
             match self.expand_use(&definition, text, end) {
-                Ok(used) => {
-                    open = open.or(used.expanded.open.map(|name| out.len() + name));
-                    out.extend_from_slice(&used.expanded.text);
-                    at = used.after;
+                Ok(macro_use) => {
+                    open = open.or(macro_use.expanded.open.map(|name| out.len() + name));
+                    out.extend_from_slice(&macro_use.expanded.text);
+                    position = macro_use.after;
                 }
                 Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                 Err(failure) => {
@@ -311,18 +311,18 @@ impl MacroExpansion<'_> {
             }
             return Ok((out, name_end));
         };
-        let within = &text[..text.len().min(name_end + self.left)];
-        let found = arguments(within, name_end);
-        let read = found.as_ref().map_or(within.len(), |(_, end)| *end) - name_end;
-        match found {
+        let window = &text[..text.len().min(name_end + self.left)];
+        let argument_list = arguments(window, name_end);
+        let read = argument_list.as_ref().map_or(window.len(), |(_, end)| *end) - name_end;
+        match argument_list {
             Err(ExpansionError::NotACall) => {}
-            Err(_) if within.len() < text.len() => {
+            Err(_) if window.len() < text.len() => {
                 self.left = 0;
                 return Err(ExpansionError::TooLarge);
             }
             _ => self.spend(read)?,
         }
-        let (mut arguments, end) = found?;
+        let (mut arguments, end) = argument_list?;
         if parameters == 0 && arguments == [b""] {
             arguments.clear();
         }
@@ -388,19 +388,19 @@ fn arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), Expans
     };
     let mut arguments = Vec::new();
     let mut start = first_nonblank(text_of_list).unwrap_or(0) + 1;
-    let mut at = start;
+    let mut position = start;
     let mut depth = 0_u32;
-    while at < end {
-        match text_of_list[at] {
+    while position < end {
+        match text_of_list[position] {
             b'(' => depth += 1,
             b')' if depth > 0 => depth -= 1,
             b',' | b')' if depth == 0 => {
-                arguments.push(trim(&text_of_list[start..at]));
-                start = at + 1;
+                arguments.push(trim(&text_of_list[start..position]));
+                start = position + 1;
             }
             _ => {}
         }
-        at = token(text_of_list, at).1;
+        position = token(text_of_list, position).1;
     }
     Ok((arguments, name_end + end))
 }

@@ -9,8 +9,9 @@ const DEPTH_LIMIT: u32 = 100;
 
 /// Evaluates the condition of an `#if` or `#elif`, in which undefined names are 0. The error is a message for the user.
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
-    let known = replace_defined(text, macros);
-    let expanded = macros.expand_text(&known).map_err(|_| "Expansion of the condition is too large".to_owned())?;
+    let substituted_text = replace_defined(text, macros);
+    let expanded =
+        macros.expand_text(&substituted_text).map_err(|_| "Expansion of the condition is too large".to_owned())?;
     let mut parser = ConditionParser { text: &expanded, macros, at: 0, depth: 0 };
     parser.conditional()
 }
@@ -18,15 +19,15 @@ pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, Stri
 /// Replaces `defined NAME` and `defined(NAME)` by 1 or 0.
 fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
-    let mut at = 0;
-    while at < text.len() {
-        if !is_word_byte(text[at]) {
-            out.push(text[at]);
-            at += 1;
+    let mut position = 0;
+    while position < text.len() {
+        if !is_word_byte(text[position]) {
+            out.push(text[position]);
+            position += 1;
             continue;
         }
-        let (word, rest) = split_word(&text[at..]);
-        at = text.len() - rest.len();
+        let (word, rest) = split_word(&text[position..]);
+        position = text.len() - rest.len();
         if word != b"defined" {
             out.extend_from_slice(word);
             continue;
@@ -35,9 +36,9 @@ fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
         let in_brackets = rest.get(skip) == Some(&b'(');
         let (name, after) = split_word(&rest[skip + usize::from(in_brackets)..]);
         out.extend_from_slice(if macros.is_defined(name) { b" 1 " } else { b" 0 " });
-        at = text.len() - after.len();
+        position = text.len() - after.len();
         if in_brackets && let Some(skip) = first_nonblank(after).filter(|&skip| after[skip] == b')') {
-            at += skip + 1;
+            position += skip + 1;
         }
     }
     out
@@ -79,9 +80,9 @@ impl ConditionParser<'_> {
     }
 
     fn accept(&mut self, sign: u8) -> bool {
-        let found = self.rest().first() == Some(&sign);
-        self.at += usize::from(found);
-        found
+        let is_present = self.rest().first() == Some(&sign);
+        self.at += usize::from(is_present);
+        is_present
     }
 
     fn deeper(&mut self) -> Result<(), String> {
@@ -93,12 +94,12 @@ impl ConditionParser<'_> {
         self.deeper()?;
         let condition = self.binary(1)?;
         let value = if self.accept(b'?') {
-            let yes = self.conditional()?;
+            let true_value = self.conditional()?;
             if !self.accept(b':') {
                 return Err("Condition lacks a ':'".to_owned());
             }
-            let no = self.conditional()?;
-            if condition != 0 { yes } else { no }
+            let false_value = self.conditional()?;
+            if condition != 0 { true_value } else { false_value }
         } else {
             condition
         };
@@ -106,12 +107,12 @@ impl ConditionParser<'_> {
         Ok(value)
     }
 
-    fn binary(&mut self, least: u8) -> Result<i64, String> {
+    fn binary(&mut self, min_precedence: u8) -> Result<i64, String> {
         let mut left = self.unary()?;
         loop {
             let rest = self.rest();
             let operator = OPERATORS.iter().find(|(sign, _)| rest.starts_with(sign));
-            let Some(&(sign, precedence)) = operator.filter(|(_, precedence)| *precedence >= least) else {
+            let Some(&(sign, precedence)) = operator.filter(|(_, precedence)| *precedence >= min_precedence) else {
                 return Ok(left);
             };
             self.at += sign.len();

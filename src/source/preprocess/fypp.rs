@@ -91,9 +91,9 @@ impl Prescanner<'_> {
 /// last delimiter of the line.
 fn inline(line: &[u8], from: usize) -> Option<(usize, usize)> {
     let rest = &line[from..];
-    let candidates = INLINE.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|at| (at, *close)));
-    let (at, close) = candidates.min_by_key(|(at, _)| *at)?;
-    let inside = &rest[at + 2..];
-    let length = if close == b"}#" { memmem::rfind(inside, close) } else { memmem::find(inside, close) }?;
-    Some((from + at, from + at + 2 + length + 2))
+    let candidates = INLINE.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|index| (index, *close)));
+    let (start, close) = candidates.min_by_key(|(index, _)| *index)?;
+    let body = &rest[start + 2..];
+    let length = if close == b"}#" { memmem::rfind(body, close) } else { memmem::find(body, close) }?;
+    Some((from + start, from + start + 2 + length + 2))
 }

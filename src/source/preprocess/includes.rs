@@ -20,12 +20,12 @@ const TEXT_LIMIT: usize = 10_000;
 impl Prescanner<'_> {
     /// Opens the files that INCLUDE lines have requested. The frame of the including file must be on the stack.
     pub(crate) fn open_includes(&mut self) {
-        let asked = std::mem::take(&mut self.cooker.includes);
-        for (name, span) in asked.into_iter().rev() {
+        let include_lines = std::mem::take(&mut self.cooker.includes);
+        for (name, span) in include_lines.into_iter().rev() {
             self.include(&name, span, true);
         }
-        let asked = std::mem::take(&mut self.included_by_directive);
-        for (name, span) in asked.into_iter().rev() {
+        let include_directives = std::mem::take(&mut self.included_by_directive);
+        for (name, span) in include_directives.into_iter().rev() {
             self.include(&name, span, false);
         }
     }
@@ -56,7 +56,7 @@ impl Prescanner<'_> {
         let including = including.map_or(Path::new(""), |text| &text.path);
         let IncludedText { path, bytes, rivals } =
             match find_included(including, &name, self.options, &mut self.known_texts) {
-                Ok(found) => found,
+                Ok(included_text) => included_text,
                 Err(obstacle) => return self.not_included(name, span, obstacle),
             };
         if self.frames.iter().any(|frame| self.texts.get(frame.text).is_some_and(|text| plain(&text.path) == path)) {
@@ -118,8 +118,9 @@ pub(super) fn find_included(
     let on_path = on_path.map(|path| {
         let is_confirmed = || options.include_directories.iter().any(|directory| plain(&directory.join(name)) == path);
         let is_beside = path.parent() == plain(including).parent();
-        let same = in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path) && !is_confirmed());
-        HeaderChoice { rivals: same.map(|choice| choice.rivals.clone()).unwrap_or_default(), path }
+        let matching_choice =
+            in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path) && !is_confirmed());
+        HeaderChoice { rivals: matching_choice.map(|choice| choice.rivals.clone()).unwrap_or_default(), path }
     });
     let in_project = std::iter::once(name).filter_map(&*options.find_header);
     for HeaderChoice { path, rivals } in on_path.chain(in_project) {
@@ -131,7 +132,7 @@ pub(super) fn find_included(
         match known_texts.entry(path.clone()).or_insert_with(read) {
             Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), rivals }),
             Err(IncludeObstacle::NotFound) => {}
-            Err(other) => obstacle = *other,
+            Err(error) => obstacle = *error,
         }
     }
     Err(obstacle)
@@ -144,8 +145,8 @@ pub fn paths_of_included<'a>(
     name: &'a str,
     directories: &'a [PathBuf],
 ) -> impl Iterator<Item = PathBuf> + use<'a> {
-    let here = including.parent().unwrap_or(Path::new(""));
-    std::iter::once(here)
+    let including_directory = including.parent().unwrap_or(Path::new(""));
+    std::iter::once(including_directory)
         .chain(directories.iter().map(PathBuf::as_path))
         .map(move |directory| plain(&directory.join(name)))
 }
@@ -159,7 +160,7 @@ fn plain(path: &Path) -> PathBuf {
             Component::ParentDir if matches!(out.components().next_back(), Some(Component::Normal(_))) => {
                 out.pop();
             }
-            other => out.push(other),
+            component => out.push(component),
         }
     }
     out

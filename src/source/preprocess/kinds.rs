@@ -12,13 +12,14 @@ pub const HIDDEN_STATEMENT: &[u8] = b"__hidden__";
 
 /// Returns whether a file is fypp input, judging by its name or by a line that begins with `#:`.
 pub(super) fn is_fypp(path: &Path, bytes: &[u8]) -> bool {
-    has_extension(path, "fypp") || memmem::find_iter(bytes, b"#:").any(|at| begins_line(bytes, at))
+    has_extension(path, "fypp") || memmem::find_iter(bytes, b"#:").any(|position| begins_line(bytes, position))
 }
 
 /// Returns whether a file is pFUnit input, judging by its name or by a free-form line that begins with `@test`.
 pub(super) fn is_pfunit(path: &Path, bytes: &[u8]) -> bool {
-    let begins_test = |at: usize| {
-        bytes.get(at..at + 5).is_some_and(|word| word.eq_ignore_ascii_case(b"@test")) && begins_line(bytes, at)
+    let begins_test = |position: usize| {
+        bytes.get(position..position + 5).is_some_and(|word| word.eq_ignore_ascii_case(b"@test"))
+            && begins_line(bytes, position)
     };
     has_extension(path, "pf")
         || form_of_extension(path) == Some(SourceForm::Free) && memchr::memchr_iter(b'@', bytes).any(begins_test)
@@ -28,16 +29,16 @@ fn has_extension(path: &Path, expected: &str) -> bool {
     path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(expected))
 }
 
-/// Returns whether only blanks precede the byte at index `at` on its line.
-fn begins_line(bytes: &[u8], at: usize) -> bool {
-    let before = bytes[..at].iter().rev().find(|byte| !matches!(byte, b' ' | b'\t'));
+/// Returns whether only blanks precede the byte at index `position` on its line.
+fn begins_line(bytes: &[u8], position: usize) -> bool {
+    let before = bytes[..position].iter().rev().find(|byte| !matches!(byte, b' ' | b'\t'));
     matches!(before, None | Some(b'\n' | b'\r'))
 }
 
 /// Returns whether a file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
 pub fn is_preprocessed(path: &Path, bytes: &[u8]) -> bool {
     let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-    let named = extension.starts_with('F') || matches!(extension, "fpp" | "pf" | "fypp");
-    let line_start = |at: usize| at == 0 || matches!(bytes[at - 1], b'\n' | b'\r');
-    named || memchr::memchr_iter(b'#', bytes).any(line_start)
+    let has_preprocessed_extension = extension.starts_with('F') || matches!(extension, "fpp" | "pf" | "fypp");
+    let line_start = |position: usize| position == 0 || matches!(bytes[position - 1], b'\n' | b'\r');
+    has_preprocessed_extension || memchr::memchr_iter(b'#', bytes).any(line_start)
 }

@@ -53,10 +53,10 @@ impl Macro {
         }
         let mut variadic = false;
         if let Some(last) = names.last_mut()
-            && let Some(named) = last.strip_suffix(b"...")
+            && let Some(prefix) = last.strip_suffix(b"...")
         {
             variadic = true;
-            *last = if named.is_empty() { b"__VA_ARGS__" } else { trim(named) };
+            *last = if prefix.is_empty() { b"__VA_ARGS__" } else { trim(prefix) };
         }
         if !names.iter().all(|name| !name.is_empty() && name.iter().all(|&byte| is_word_byte(byte))) {
             return Err("#define has parameters that are not names");
@@ -75,11 +75,11 @@ pub(super) fn trim(text: &[u8]) -> &[u8] {
 fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
     let text = trim(text);
     let mut parts = Vec::new();
-    let mut plain = Vec::new();
+    let mut literal_text = Vec::new();
     let mut pasting = false;
-    let mut at = 0;
-    while at < text.len() {
-        let rest = &text[at..];
+    let mut position = 0;
+    while position < text.len() {
+        let rest = &text[position..];
         let paste = if rest.starts_with(b"##") {
             2
         } else if rest.starts_with(b"/**/") {
@@ -88,17 +88,17 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
             0
         };
         if paste > 0 {
-            at += paste;
-            while plain.last().is_some_and(|&byte| byte == b' ' || byte == b'\t') {
-                plain.pop();
+            position += paste;
+            while literal_text.last().is_some_and(|&byte| byte == b' ' || byte == b'\t') {
+                literal_text.pop();
             }
-            if plain.is_empty()
+            if literal_text.is_empty()
                 && let Some(last) = parts.last_mut()
                 && let BodyPiece::Argument(index) = *last
             {
                 *last = BodyPiece::Verbatim(index);
             }
-            at += first_nonblank(&text[at..]).unwrap_or(0);
+            position += first_nonblank(&text[position..]).unwrap_or(0);
             pasting = true;
             continue;
         }
@@ -112,14 +112,14 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
             _ => 1,
         };
         let token = &rest[..length];
-        at += length;
+        position += length;
         let name = token.strip_prefix(b"#").map_or(token, trim);
         let parameter = parameters.iter().position(|parameter| *parameter == name);
         match parameter {
-            None => plain.extend_from_slice(token),
+            None => literal_text.extend_from_slice(token),
             Some(index) => {
-                if !plain.is_empty() {
-                    parts.push(BodyPiece::Text(std::mem::take(&mut plain)));
+                if !literal_text.is_empty() {
+                    parts.push(BodyPiece::Text(std::mem::take(&mut literal_text)));
                 }
                 parts.push(match token[0] {
                     b'#' => BodyPiece::Quoted(index),
@@ -130,8 +130,8 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
         }
         pasting = false;
     }
-    if !plain.is_empty() {
-        parts.push(BodyPiece::Text(plain));
+    if !literal_text.is_empty() {
+        parts.push(BodyPiece::Text(literal_text));
     }
     parts
 }
@@ -241,20 +241,20 @@ impl MacroTable {
 
     /// Returns whether any name in the text, quoted or not, is a macro.
     pub(super) fn is_used_in(&self, text: &[u8]) -> bool {
-        let is_macro_at = |at: usize| {
-            let begins_word = at == 0 || !is_word_byte(text[at - 1]);
+        let is_macro_at = |position: usize| {
+            let begins_word = position == 0 || !is_word_byte(text[position - 1]);
             begins_word && {
-                let length = text[at..].iter().take_while(|&&byte| is_word_byte(byte)).count();
-                let name = &text[at..at + length];
+                let length = text[position..].iter().take_while(|&&byte| is_word_byte(byte)).count();
+                let name = &text[position..position + length];
                 self.may_be_macro(name) && self.is_defined(name)
             }
         };
         match self.beginnings[..] {
             [] => false,
-            [one] => memchr::memchr_iter(one, text).any(is_macro_at),
-            [one, two] => memchr::memchr2_iter(one, two, text).any(is_macro_at),
-            [one, two, three] => memchr::memchr3_iter(one, two, three, text).any(is_macro_at),
-            _ => (0..text.len()).any(|at| self.first_bytes[text[at] as usize] && is_macro_at(at)),
+            [first] => memchr::memchr_iter(first, text).any(is_macro_at),
+            [first, two] => memchr::memchr2_iter(first, two, text).any(is_macro_at),
+            [first, two, three] => memchr::memchr3_iter(first, two, three, text).any(is_macro_at),
+            _ => (0..text.len()).any(|position| self.first_bytes[text[position] as usize] && is_macro_at(position)),
         }
     }
 

@@ -80,9 +80,9 @@ impl Preprocessor {
             let (name, value) = definition.split_once('=').unwrap_or((definition, "1"));
             self.macros.define(Macro::object(name.trim().as_bytes(), value.as_bytes()));
         }
-        for one in &options.configuration.overrides {
-            let name = one.name.as_bytes();
-            match one.setting {
+        for macro_override in &options.configuration.overrides {
+            let name = macro_override.name.as_bytes();
+            match macro_override.setting {
                 MacroSetting::Undefined => self.macros.undefine(name),
                 MacroSetting::Exact(value) => self.macros.define(Macro::object(name, value.to_string().as_bytes())),
                 MacroSetting::Example(value) => self.macros.define_example(name, value),
@@ -92,8 +92,9 @@ impl Preprocessor {
             // The date of OpenMP 5.2.
             self.macros.define(Macro::object(b"_OPENMP", b"202111"));
         }
-        let is_place = |at: usize| bytes[..at].ends_with(b"__LIN") || bytes[..at].ends_with(b"__FIL");
-        if memmem::find_iter(bytes, b"E__").any(is_place) {
+        let is_location_macro =
+            |position: usize| bytes[..position].ends_with(b"__LIN") || bytes[..position].ends_with(b"__FIL");
+        if memmem::find_iter(bytes, b"E__").any(is_location_macro) {
             self.macros.enable_places();
         }
         self.macros.set_fuel(bytes.len());
@@ -145,7 +146,8 @@ impl Prescanner<'_> {
     /// Returns whether the `#define` or `#undef` at an offset of the current file must be skipped, because the
     /// configuration overrides that macro.
     fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
-        let mut skipped = self.options.configuration.overrides.iter().flat_map(|one| &one.skipped_options);
+        let mut skipped =
+            self.options.configuration.overrides.iter().flat_map(|macro_override| &macro_override.skipped_options);
         skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text].path)
     }
 
@@ -245,23 +247,23 @@ fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
         return (Cow::Borrowed(text), false);
     }
     let mut out = Vec::with_capacity(text.len());
-    let mut at = 0;
-    while at < text.len() {
-        let rest = &text[at..];
+    let mut position = 0;
+    while position < text.len() {
+        let rest = &text[position..];
         match rest[0] {
             quote @ (b'\'' | b'"') => {
                 let length = memchr::memchr(quote, &rest[1..]).map_or(1, |length| length + 2);
                 out.extend_from_slice(&rest[..length]);
-                at += length;
+                position += length;
             }
             b'/' if rest.starts_with(b"/*") => {
                 let Some(length) = memmem::find(&rest[2..], b"*/") else { return (Cow::Owned(out), true) };
                 out.extend_from_slice(if length == 0 && keep_empty { b"/**/" } else { b" " });
-                at += length + 4;
+                position += length + 4;
             }
             byte => {
                 out.push(byte);
-                at += 1;
+                position += 1;
             }
         }
     }

@@ -38,11 +38,11 @@ impl Prescanner<'_> {
         let code = &text[..end];
         let pending = std::mem::take(&mut self.preprocessor.pending);
         let ended = if std::mem::take(&mut self.cooker.awaiting) {
-            let PendingUse { text: mut whole, mut origins, .. } = pending;
-            whole.extend_from_slice(code);
-            origins.extend((0..code.len()).map(|at| offset + at as u32));
-            let may_hold = whole.len() <= PENDING_LIMIT;
-            self.expand_code(&whole, TextOrigin::Mapped(&origins), may_hold)
+            let PendingUse { text: mut joined_text, mut origins, .. } = pending;
+            joined_text.extend_from_slice(code);
+            origins.extend((0..code.len()).map(|index| offset + index as u32));
+            let may_hold = joined_text.len() <= PENDING_LIMIT;
+            self.expand_code(&joined_text, TextOrigin::Mapped(&origins), may_hold)
         } else {
             self.expand_code(code, TextOrigin::Sequential(offset), true)
         };
@@ -86,12 +86,12 @@ impl Prescanner<'_> {
         }
         // Failed lookahead consumes fuel, so that its total cost is bounded.
         self.preprocessor.macros.fuel = self.preprocessor.macros.fuel.saturating_sub(read);
-        let goes_on = matches!(end, ListEnd::Before(_));
-        if goes_on {
+        let is_continued = matches!(end, ListEnd::Before(_));
+        if is_continued {
             self.preprocessor.pending.text.push(b' ');
             self.preprocessor.pending.origins.push(offset.saturating_sub(1));
         }
-        goes_on
+        is_continued
     }
 
     /// Cooks the text of a macro use if the statement ended before the argument list was closed.
@@ -105,38 +105,39 @@ impl Prescanner<'_> {
     /// Cooks code with its macros expanded. The result shows whether an expansion ended the code with a comment or a
     /// continuation mark. If `may_hold` is set, a macro call with unfinished arguments waits for the next line.
     fn expand_code(&mut self, code: &[u8], origin: TextOrigin, may_hold: bool) -> CookingEnd {
-        let mut at = self.constant_end(code);
+        let mut position = self.constant_end(code);
         let mut cooked_to = 0;
-        while at < code.len() {
-            let (kind, end) = token(code, at);
-            let definition = if kind == Token::Name { self.preprocessor.macros.get(&code[at..end]) } else { None };
+        while position < code.len() {
+            let (kind, end) = token(code, position);
+            let definition =
+                if kind == Token::Name { self.preprocessor.macros.get(&code[position..end]) } else { None };
             let Some(definition) = definition else {
-                at = end;
+                position = end;
                 continue;
             };
-            let place = Span::new(origin.source_offset(at), origin.source_offset(end - 1) + 1);
+            let name_span = Span::new(origin.source_offset(position), origin.source_offset(end - 1) + 1);
             match self.preprocessor.macros.expand_use(&definition, code, end, may_hold) {
                 Ok((expanded, after)) => {
-                    self.cooker.cook(&code[cooked_to..at], origin.from(cooked_to));
-                    let used = Span::new(place.start, origin.source_offset(after - 1) + 1);
-                    match self.cooker.cook_macro(&expanded, used) {
+                    self.cooker.cook(&code[cooked_to..position], origin.from(cooked_to));
+                    let use_span = Span::new(name_span.start, origin.source_offset(after - 1) + 1);
+                    match self.cooker.cook_macro(&expanded, use_span) {
                         CookingEnd::End => {}
                         CookingEnd::Ampersand(_) if first_nonblank(&code[after..]).is_some() => {}
                         ended => return ended,
                     }
-                    at = after;
+                    position = after;
                     cooked_to = after;
                 }
                 Err(ExpansionError::Incomplete(list)) if may_hold => {
-                    self.cooker.cook(&code[cooked_to..at], origin.from(cooked_to));
-                    self.hold(&code[at..], origin.from(at), list);
+                    self.cooker.cook(&code[cooked_to..position], origin.from(cooked_to));
+                    self.hold(&code[position..], origin.from(position), list);
                     return CookingEnd::End;
                 }
                 // The name of a function-like macro with nothing after it is not a use.
-                Err(ExpansionError::Incomplete(_)) if first_nonblank(&code[end..]).is_none() => at = end,
+                Err(ExpansionError::Incomplete(_)) if first_nonblank(&code[end..]).is_none() => position = end,
                 Err(failure) => {
-                    self.note_failure(failure, &definition.name, place);
-                    at = end;
+                    self.note_failure(failure, &definition.name, name_span);
+                    position = end;
                 }
             }
         }
@@ -148,7 +149,7 @@ impl Prescanner<'_> {
     fn constant_end(&self, code: &[u8]) -> usize {
         match self.cooker.context {
             LexicalContext::Code => 0,
-            LexicalContext::Quoted(quote) => memchr::memchr(quote, code).map_or(code.len(), |at| at + 1),
+            LexicalContext::Quoted(quote) => memchr::memchr(quote, code).map_or(code.len(), |index| index + 1),
             LexicalContext::Hollerith(missing) => code.len().min(missing as usize),
         }
     }
@@ -157,10 +158,10 @@ impl Prescanner<'_> {
         self.cooker.awaiting = true;
         self.preprocessor.pending.list = list;
         self.preprocessor.pending.text.extend_from_slice(text);
-        self.preprocessor.pending.origins.extend((0..text.len()).map(|at| origin.source_offset(at)));
+        self.preprocessor.pending.origins.extend((0..text.len()).map(|index| origin.source_offset(index)));
     }
 
-    fn note_failure(&mut self, failure: ExpansionError, name: &[u8], place: Span) {
+    fn note_failure(&mut self, failure: ExpansionError, name: &[u8], span: Span) {
         let name = String::from_utf8_lossy(name);
         let reason = match failure {
             ExpansionError::NotACall => return,
@@ -168,7 +169,7 @@ impl Prescanner<'_> {
             ExpansionError::TooLarge => format!("Expansion of macro '{name}' is too large"),
             ExpansionError::ArgumentCount => format!("Macro '{name}' is used with the wrong number of arguments"),
         };
-        self.preprocessor_note(place, reason);
+        self.preprocessor_note(span, reason);
     }
 }
 
@@ -176,29 +177,29 @@ impl Prescanner<'_> {
 /// the reason why it ends there, and the delimiter of a character constant that is still open.
 fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -> (usize, CookingEnd, Option<u8>) {
     let mut quote = quote;
-    let mut at = start;
+    let mut position = start;
     let mut stop = CookingEnd::End;
     let mut end = text.len();
-    while at < text.len() {
-        let rest = &text[at..];
+    while position < text.len() {
+        let rest = &text[position..];
         if let Some(delimiter) = quote {
             let Some(length) = memchr::memchr(delimiter, rest) else { break };
             quote = None;
-            at += length + 1;
+            position += length + 1;
             continue;
         }
         match rest[0] {
             b'!' => {
-                stop = CookingEnd::Comment(at);
-                end = at;
+                stop = CookingEnd::Comment(position);
+                end = position;
                 break;
             }
             delimiter @ (b'\'' | b'"') => {
                 quote = Some(delimiter);
-                at += 1;
+                position += 1;
             }
             // A name, a number, a Hollerith constant, which may hold quotes, or a single sign.
-            _ => at = token(text, at).1,
+            _ => position = token(text, position).1,
         }
     }
     if form == SourceForm::Free {

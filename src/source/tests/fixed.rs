@@ -49,10 +49,10 @@ fn tab_reaches_column_seven_and_a_digit_after_it_continues() {
 fn columns_after_72_do_not_count() {
     let line = format!("{:<72}{}\n", "      A = 1", "+ 2");
     cooked(Fixed, &line, &["a=1"]);
-    let with = |length| PrescanOptions { fixed_line_length: length, ..options(Fixed) };
-    cooked_with(&with(Some(73)), &line, &["a=1+"]);
-    cooked_with(&with(Some(80)), &line, &["a=1+2"]);
-    cooked_with(&with(None), &line, &["a=1+2"]);
+    let with_line_length = |length| PrescanOptions { fixed_line_length: length, ..options(Fixed) };
+    cooked_with(&with_line_length(Some(73)), &line, &["a=1+"]);
+    cooked_with(&with_line_length(Some(80)), &line, &["a=1+2"]);
+    cooked_with(&with_line_length(None), &line, &["a=1+2"]);
 }
 
 #[test]

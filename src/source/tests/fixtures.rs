@@ -20,10 +20,10 @@ fn fixture(name: &str) -> Prescanned {
 /// Checks that a fixture has `count` statements, including those in `expected`.
 #[track_caller]
 fn holds(name: &str, count: usize, expected: &[&str]) {
-    let found = statements(&fixture(name));
-    assert_eq!(found.len(), count, "{found:#?}");
+    let actual = statements(&fixture(name));
+    assert_eq!(actual.len(), count, "{actual:#?}");
     for text in expected {
-        assert!(found.iter().any(|statement| statement == text), "no {text} in {found:#?}");
+        assert!(actual.iter().any(|statement| statement == text), "no {text} in {actual:#?}");
     }
 }
 
@@ -36,14 +36,15 @@ fn any_column_six() {
 
 #[test]
 fn blank_blind() {
-    let some = ["do10k=1.5", "do10i=1,10", "10|continue", "if(kount.gt.100)then", "40|assign30tokount", "endif=kount"];
-    holds("fixed_form_blanks.f", 37, &some);
+    let expected =
+        ["do10k=1.5", "do10i=1,10", "10|continue", "if(kount.gt.100)then", "40|assign30tokount", "endif=kount"];
+    holds("fixed_form_blanks.f", 37, &expected);
 }
 
 #[test]
 fn cut_tokens() {
     let constant = "s='don''t stop he                                                        re'";
-    let some = [
+    let expected = [
         "programcuts",
         "integerlongname,k",
         "x=3.14159265d-3",
@@ -52,7 +53,7 @@ fn cut_tokens() {
         "goto100",
         "110|format(1x,i5,a30)",
     ];
-    holds("continued_tokens.f", 17, &some);
+    holds("continued_tokens.f", 17, &expected);
 }
 
 #[test]
@@ -67,14 +68,14 @@ fn tab_format() {
 #[test]
 fn past_72() {
     let constant = "text='THIS CONSTANT RUNS UP TO COLUMN SEVENTY-TWO AND THEN GOES THE NEXT CARD'";
-    let some = [
+    let expected = [
         "total=weight(1)+weight(2)+weight(3)+weight(4)+weight(6)",
         constant,
         "text='IT''S'",
         "10|weight(i)=0.0",
         "end",
     ];
-    holds("past_72.f", 11, &some);
+    holds("past_72.f", 11, &expected);
 }
 
 #[test]
@@ -88,13 +89,13 @@ fn dos_lines() {
 
 #[test]
 fn quotes_in_quotes() {
-    let some = [
+    let expected = [
         "t=''''''",
         "s='cut here and \"there\"  and here: ''quoted'''",
         "s=\"don't & do ! this\"//'or \"that'//' & this'//\"&\"",
         "print*,'a','b','c'",
     ];
-    holds("quotes_in_quotes.f90", 15, &some);
+    holds("quotes_in_quotes.f90", 15, &expected);
 }
 
 #[test]
@@ -106,8 +107,9 @@ fn sentinels() {
 
 #[test]
 fn hollerith_mix() {
-    let some = ["real*8r8heap(size),x2h,e4h", "dataid/4hAB'C,4hX(\"),1h)/", "if(key.eq.4h    )callput(2h, ,1h/,1,id)"];
-    holds("hollerith_mix.f", 18, &some);
+    let expected =
+        ["real*8r8heap(size),x2h,e4h", "dataid/4hAB'C,4hX(\"),1h)/", "if(key.eq.4h    )callput(2h, ,1h/,1,id)"];
+    holds("hollerith_mix.f", 18, &expected);
 }
 
 #[test]
@@ -121,9 +123,9 @@ fn two_openers() {
 
 #[test]
 fn type_macros() {
-    let some =
+    let expected =
         ["integer(kind=4),intent(in)::n", "total=a(1)+a(2)+a(3)", "write(*,*)'wrong size'", "if(total>0d0)ierr=27"];
-    holds("type_macros.F90", 18, &some);
+    holds("type_macros.F90", 18, &expected);
 }
 
 #[test]
@@ -152,9 +154,9 @@ fn spans_hold_their_statements() {
             SourceForm::Fixed => (FormChoice::Fixed, "      "),
             SourceForm::Free => (FormChoice::Free, ""),
         };
-        for statement in prescanned.statements.iter().filter(|one| !one.from_macro && !one.hides) {
-            let alone = prescanned.texts.bytes(statement.span);
-            if memchr::memmem::find(alone, b"\n#").is_some() {
+        for statement in prescanned.statements.iter().filter(|statement| !statement.from_macro && !statement.hides) {
+            let statement_text = prescanned.texts.bytes(statement.span);
+            if memchr::memmem::find(statement_text, b"\n#").is_some() {
                 // Conditionals inside the statement depend on earlier definitions.
                 continue;
             }
@@ -166,10 +168,10 @@ fn spans_hold_their_statements() {
             let line = &text.line(start.line)[..column.min(text.line(start.line).len())];
             let before: Vec<u8> =
                 if statement.position_on_line == 0 { line.to_vec() } else { margin.as_bytes().to_vec() };
-            let again = prescan(name.as_str(), [&before, alone].concat(), &super::options(form));
-            assert_eq!(again.statements.len(), 1, "{name}: {}", String::from_utf8_lossy(alone));
-            assert_eq!(again.text(&again.statements[0]), prescanned.text(statement), "{name}");
-            assert_eq!(again.statements[0].label, statement.label, "{name}");
+            let rescanned = prescan(name.as_str(), [&before, statement_text].concat(), &super::options(form));
+            assert_eq!(rescanned.statements.len(), 1, "{name}: {}", String::from_utf8_lossy(statement_text));
+            assert_eq!(rescanned.text(&rescanned.statements[0]), prescanned.text(statement), "{name}");
+            assert_eq!(rescanned.statements[0].label, statement.label, "{name}");
         }
     }
 }

@@ -131,8 +131,9 @@ fn sentinel_lines_are_code_only_on_request() {
 #[test]
 fn positions_on_the_line() {
     let prescanned = prescan("a.f90", b"a=1; b=2 ;\nc=3; d=4; &\n e=5\n".to_vec(), &options(Free));
-    let places: Vec<_> = prescanned.statements.iter().map(|one| (one.position_on_line, one.shares_line)).collect();
-    assert_eq!(places, [(0, true), (1, false), (0, true), (1, true), (2, false)]);
+    let positions: Vec<_> =
+        prescanned.statements.iter().map(|statement| (statement.position_on_line, statement.shares_line)).collect();
+    assert_eq!(positions, [(0, true), (1, false), (0, true), (1, true), (2, false)]);
 }
 
 #[test]

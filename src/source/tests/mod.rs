@@ -23,8 +23,8 @@ fn options(form: FormChoice) -> PrescanOptions {
 /// Returns prescanner options under which only `files` can be included.
 fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static str)]) -> PrescanOptions {
     let read = Arc::new(|path: &Path| {
-        let found = files.iter().find(|(name, _)| Path::new(name) == path);
-        found.map(|(_, text)| text.as_bytes().to_vec()).ok_or_else(|| io::Error::from(io::ErrorKind::NotFound))
+        let file = files.iter().find(|(name, _)| Path::new(name) == path);
+        file.map(|(_, text)| text.as_bytes().to_vec()).ok_or_else(|| io::Error::from(io::ErrorKind::NotFound))
     });
     PrescanOptions { form, read, ..PrescanOptions::default() }
 }
@@ -32,11 +32,11 @@ fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static
 /// Returns the cooked statements as `label|text`, or as `text` without a label. Bytes are shown as Latin-1.
 fn statements(prescanned: &Prescanned) -> Vec<String> {
     let text = |bytes: &[u8]| bytes.iter().map(|&byte| char::from(byte)).collect::<String>();
-    let one = |statement| {
+    let render = |statement| {
         let text = text(prescanned.text(statement));
         statement.label.map_or(text.clone(), |label| format!("{label}|{text}"))
     };
-    prescanned.statements.iter().map(one).collect()
+    prescanned.statements.iter().map(render).collect()
 }
 
 /// Checks that prescanning `source` yields the `expected` statements and reports no problems.

@@ -9,10 +9,10 @@ use crate::{FormChoice, IncludeObstacle, SourceNote, Span};
 
 /// Checks whether a condition holds when `ONE` is defined as 1 and `EMPTY` as nothing.
 #[track_caller]
-fn condition(text: &str, holds: bool) {
+fn condition(text: &str, expected: bool) {
     let source =
         format!("#define ONE 1\n#define EMPTY\n#define TWICE(x) ((x)*2)\n#if {text}\nyes\n#else\nno\n#endif\n");
-    cooked(Free, &source, &[if holds { "yes" } else { "no" }]);
+    cooked(Free, &source, &[if expected { "yes" } else { "no" }]);
 }
 
 #[test]
@@ -36,14 +36,14 @@ fn conditions() {
 fn conditionals_nest_and_branch() {
     let source = "#ifdef A\na\n#elif B\nb\n#if C\nc\n#else\nd\n#endif\n#else\ne\n#endif\n";
     cooked(Free, source, &["e"]);
-    let with = |defines: &[&str]| PrescanOptions {
-        defines: defines.iter().map(|&one| one.to_owned()).collect(),
+    let with_defines = |defines: &[&str]| PrescanOptions {
+        defines: defines.iter().map(|&definition| definition.to_owned()).collect(),
         ..options(Free)
     };
-    cooked_with(&with(&["A"]), source, &["a"]);
-    cooked_with(&with(&["B"]), source, &["b", "d"]);
-    cooked_with(&with(&["B=2", "C=1"]), source, &["b", "c"]);
-    cooked_with(&with(&["B=0"]), source, &["e"]);
+    cooked_with(&with_defines(&["A"]), source, &["a"]);
+    cooked_with(&with_defines(&["B"]), source, &["b", "d"]);
+    cooked_with(&with_defines(&["B=2", "C=1"]), source, &["b", "c"]);
+    cooked_with(&with_defines(&["B=0"]), source, &["e"]);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn unbalanced_conditionals_are_noted() {
     let reasons = |source: &str| -> Vec<String> {
         let reason = |note| match note {
             SourceNote::UnbalancedConditional { reason } => reason,
-            other => format!("{other:?}"),
+            other_note => format!("{other_note:?}"),
         };
         notes(&options(Free), source).into_iter().map(reason).collect()
     };
@@ -130,15 +130,15 @@ fn macro_arguments_go_over_lines_that_nothing_continues() {
     check(Free, "P(a b,\r\n  b)\r\nc = 1\r\n", &["call g(a b,b)", "c=1"]);
     check(Fixed, "      P(a,\nC inside\n        b)\n      c = 1\n", &["callg(a,b)", "c=1"]);
     // Lines that do not close the list are unchanged.
-    let stays = |form, source: &str, expected: &[&str]| {
+    let check_unclosed = |form, source: &str, expected: &[&str]| {
         let prescanned = prescan("main.f90", format!("{define}{source}").into_bytes(), &options(form));
         assert_eq!(statements(&prescanned), expected);
         let reason = "Arguments of macro 'P' are not closed".to_owned();
         assert_eq!(prescanned.notes[0].1, SourceNote::Preprocessor { reason });
     };
-    stays(Free, "P(a,\nb = 1\nc = f(2)\n", &["p(a,", "b=1", "c=f(2)"]);
-    stays(Free, "P(a,\n#ifdef X\n  b)\n#endif\nc = 1\n", &["p(a,", "c=1"]);
-    stays(Fixed, "      P(a,\n      b = 1\n      end\n", &["p(a,", "b=1", "end"]);
+    check_unclosed(Free, "P(a,\nb = 1\nc = f(2)\n", &["p(a,", "b=1", "c=f(2)"]);
+    check_unclosed(Free, "P(a,\n#ifdef X\n  b)\n#endif\nc = 1\n", &["p(a,", "c=1"]);
+    check_unclosed(Fixed, "      P(a,\n      b = 1\n      end\n", &["p(a,", "b=1", "end"]);
 }
 
 #[test]
@@ -200,9 +200,9 @@ fn expansion_lies_at_the_place_of_use() {
     let source = "#define F(x) x + x; y = 2\na = F(b) + 1\n";
     let prescanned = prescan("a.F90", source.as_bytes().to_vec(), &options(Free));
     assert_eq!(statements(&prescanned), ["a=b+b", "y=2+1"]);
-    let spans: Vec<_> = prescanned.statements.iter().map(|one| prescanned.texts.bytes(one.span)).collect();
+    let spans: Vec<_> = prescanned.statements.iter().map(|statement| prescanned.texts.bytes(statement.span)).collect();
     assert_eq!(spans, [&b"a = F"[..], b"F(b) + 1"]);
-    assert!(prescanned.statements.iter().all(|one| one.from_macro));
+    assert!(prescanned.statements.iter().all(|statement| statement.from_macro));
     assert!(prescanned.statements[0].shares_line);
 }
 
@@ -324,13 +324,16 @@ fn backslashes_splice_lines_of_preprocessed_files() {
 
 #[test]
 fn code_after_a_comment_that_ends_in_a_backslash_is_part_of_it() {
-    let lost = |line: &str| {
+    let joined_line_message = |line: &str| {
         format!("{line}: The preprocessor joins this line to the comment above it, which ends in a backslash")
     };
     let text = "! C:\\\nx = 1 \\\n+ 2\ny = 2 ! \\\nz = 3\nw = 4\n";
-    assert_eq!(reasons(Free, &[], text), [lost("x = 1 \\"), lost("+ 2"), lost("z = 3")]);
+    assert_eq!(
+        reasons(Free, &[], text),
+        [joined_line_message("x = 1 \\"), joined_line_message("+ 2"), joined_line_message("z = 3")]
+    );
     assert_eq!(prescan("test.F90", text.into(), &options(Free)).cooked, b"y=2w=4");
-    assert_eq!(reasons(Fixed, &[], "C \\\n      W = 1\n"), [lost("      W = 1")]);
+    assert_eq!(reasons(Fixed, &[], "C \\\n      W = 1\n"), [joined_line_message("      W = 1")]);
     // Lines are not joined past the end of a file, or in text that the preprocessor does not see.
     let options = options_with_files(Free, &[("last.h", "! C:\\\n"), ("plain.inc", "! C:\\\ny = 2\n")]);
     cooked_with(&options, "#include \"last.h\"\nx = 1\ninclude 'plain.inc'\n", &["x=1", "y=2"]);
@@ -345,7 +348,7 @@ fn reasons(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
         SourceNote::Preprocessor { reason } => {
             format!("{}: {reason}", String::from_utf8_lossy(prescanned.texts.bytes(*span)))
         }
-        other => format!("{other:?}"),
+        other_note => format!("{other_note:?}"),
     };
     prescanned.notes.iter().map(reason).collect()
 }
@@ -353,13 +356,13 @@ fn reasons(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
 #[test]
 fn a_branch_of_words_stops_the_compiler() {
     let free = |text: &str| reasons(Free, &[], text);
-    let asked =
+    let expected_messages =
         |name: &str| vec![format!("\"Use it\": Compilation fails unless '{name}' is defined (-D {name}): \"Use it\"")];
-    assert_eq!(free("x = 1\n#if !defined(_OPENMP)\n  \"Use it\"\n#endif\n"), asked("_OPENMP"));
-    assert_eq!(free("#if ! defined ( A )\n\"Use it\"\n#endif\n"), asked("A"));
-    assert_eq!(free("#ifndef A\n\"Use it\"\n#endif\n"), asked("A"));
-    assert_eq!(free("#ifdef A\nx = 1\n#else\n\"Use it\"\n#endif\n"), asked("A"));
-    assert_eq!(reasons(Fixed, &[], "      x = 1\n#ifndef A\n      \"Use it\"\n#endif\n"), asked("A"));
+    assert_eq!(free("x = 1\n#if !defined(_OPENMP)\n  \"Use it\"\n#endif\n"), expected_messages("_OPENMP"));
+    assert_eq!(free("#if ! defined ( A )\n\"Use it\"\n#endif\n"), expected_messages("A"));
+    assert_eq!(free("#ifndef A\n\"Use it\"\n#endif\n"), expected_messages("A"));
+    assert_eq!(free("#ifdef A\nx = 1\n#else\n\"Use it\"\n#endif\n"), expected_messages("A"));
+    assert_eq!(reasons(Fixed, &[], "      x = 1\n#ifndef A\n      \"Use it\"\n#endif\n"), expected_messages("A"));
     assert_eq!(free("#if A < 3\n'No'\n#endif\n"), ["'No': Compilation fails here: 'No'"]);
     assert_eq!(free("#ifndef A\n#elif 1\n\"Use it\"\n#endif\n").len(), 0, "A is not defined");
     assert_eq!(reasons(Free, &["A"], "#ifndef A\n\"Use it\"\n#endif\n").len(), 0);

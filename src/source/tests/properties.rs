@@ -71,9 +71,14 @@ fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     }
     prop_assert_eq!(after as usize, prescanned.cooked.len());
     let count = prescanned.statements.len() as u32;
-    prop_assert!(prescanned.comments.iter().all(|one| one.statements_before <= count && one.span.end as usize <= size));
-    prop_assert!(prescanned.comments.is_sorted_by_key(|one| one.statements_before));
-    prop_assert!(prescanned.directives.iter().all(|one| one.statements_before <= count));
+    prop_assert!(
+        prescanned
+            .comments
+            .iter()
+            .all(|comment| comment.statements_before <= count && comment.span.end as usize <= size)
+    );
+    prop_assert!(prescanned.comments.is_sorted_by_key(|comment| comment.statements_before));
+    prop_assert!(prescanned.directives.iter().all(|directive| directive.statements_before <= count));
     prop_assert!(prescanned.inactive.iter().all(|span| span.start < span.end && span.end as usize <= size));
     prop_assert!(prescanned.notes.len() <= 5 * 21);
     Ok(())

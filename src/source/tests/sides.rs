@@ -9,16 +9,17 @@ use crate::prescan::FormChoice;
 #[track_caller]
 fn comments(form: FormChoice, source: &str, expected: &[(&str, u32, bool)]) {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), &options(form));
-    let found: Vec<_> = prescanned
+    let actual: Vec<_> = prescanned
         .comments
         .iter()
-        .map(|one| {
-            let text = String::from_utf8_lossy(prescanned.texts.bytes(one.span)).into_owned();
-            (text, one.statements_before, one.own_line)
+        .map(|comment| {
+            let text = String::from_utf8_lossy(prescanned.texts.bytes(comment.span)).into_owned();
+            (text, comment.statements_before, comment.own_line)
         })
         .collect();
-    let expected: Vec<_> = expected.iter().map(|&(text, before, own)| (text.to_owned(), before, own)).collect();
-    assert_eq!(found, expected);
+    let expected: Vec<_> =
+        expected.iter().map(|&(text, before, has_own_line)| (text.to_owned(), before, has_own_line)).collect();
+    assert_eq!(actual, expected);
 }
 
 #[test]
@@ -57,10 +58,13 @@ fn statements_left_out_are_not_counted() {
 fn directives_are_kept_apart() {
     let source = "!$omp parallel &\n!$omp & do\n!DIR$ ivdep\n!$ comment\n!dir comment\na = 1\n!GCC$ unroll 4\n";
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), &options(Free));
-    let found: Vec<_> =
-        prescanned.directives.iter().map(|one| (prescanned.texts.bytes(one.span), one.statements_before)).collect();
+    let actual: Vec<_> = prescanned
+        .directives
+        .iter()
+        .map(|directive| (prescanned.texts.bytes(directive.span), directive.statements_before))
+        .collect();
     let expected = [(&b"!$omp parallel &"[..], 0), (b"!$omp & do", 0), (b"!DIR$ ivdep", 0), (b"!GCC$ unroll 4", 1)];
-    assert_eq!(found, expected);
+    assert_eq!(actual, expected);
     assert_eq!(prescanned.comments.len(), 2);
 }
 
@@ -74,7 +78,7 @@ fn directives_of_fixed_form() {
 fn spans_reach_from_label_to_last_byte() {
     let source = "  10   A = 1\n     1  + B  \n      C = 2\n";
     let prescanned = prescan("a.f", source.as_bytes().to_vec(), &options(Fixed));
-    let texts: Vec<_> = prescanned.statements.iter().map(|one| prescanned.texts.bytes(one.span)).collect();
+    let texts: Vec<_> = prescanned.statements.iter().map(|statement| prescanned.texts.bytes(statement.span)).collect();
     assert_eq!(texts, [&b"10   A = 1\n     1  + B"[..], b"C = 2"]);
 }
 

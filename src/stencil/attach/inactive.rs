@@ -8,19 +8,19 @@ use crate::spec::{is_meant, recognise};
 /// Returns the spans of the specification comments in inactive branches, which are not checked.
 pub fn inactive(tree: &Tree) -> Vec<Span> {
     let texts = &tree.source.texts;
-    let mut found = Vec::new();
+    let mut spans = Vec::new();
     for &branch in &tree.source.inactive {
         let mut start = branch.start;
         let line_end = line_end(&texts.text_at(branch.start).bytes);
         for line in texts.bytes(branch).split_inclusive(|&byte| byte == line_end) {
-            if let Some(at) = specification(tree.source.form, line) {
+            if let Some(offset) = specification(tree.source.form, line) {
                 let end = line.trim_ascii_end().len();
-                found.push(Span::new(start + at as u32, start + end.max(at) as u32));
+                spans.push(Span::new(start + offset as u32, start + end.max(offset) as u32));
             }
             start += line.len() as u32;
         }
     }
-    found
+    spans
 }
 
 /// Returns the offset of the specification text in a line, if the line is a specification comment.

@@ -33,16 +33,16 @@ impl CommentLines {
         let texts = &tree.source.texts;
         let span = whole_span(text);
         let (path, start, end) = texts.locate(span);
-        let own = texts.text_at(span.start);
-        let length = span.start.checked_sub(own.base + own.line_start(start.line))?;
-        let after = (span.end - own.base - own.line_start(end.line)) as usize;
-        let note = own.line(end.line).get(after..).unwrap_or_default().trim_ascii();
+        let source_text = texts.text_at(span.start);
+        let length = span.start.checked_sub(source_text.base + source_text.line_start(start.line))?;
+        let after = (span.end - source_text.base - source_text.line_start(end.line)) as usize;
+        let note = source_text.line(end.line).get(after..).unwrap_or_default().trim_ascii();
         Some(CommentLines {
             path: path.to_path_buf(),
             is_in_root: texts.in_root(span),
             first: start.line,
             count: end.line - start.line + 1,
-            sign: own.line(start.line).get(..length as usize)?.to_vec(),
+            sign: source_text.line(start.line).get(..length as usize)?.to_vec(),
             note: note.to_vec(),
         })
     }
@@ -53,9 +53,9 @@ impl CommentLines {
         self.sign == other.sign && self.note.is_empty() && other.note.is_empty()
     }
 
-    /// Returns the line numbers between the end of this comment and the start of the comment `later`.
-    pub fn lines_up_to(&self, later: &CommentLines) -> Range<u32> {
-        self.first + self.count..later.first
+    /// Returns the line numbers between the end of this comment and the start of the comment `next_comment`.
+    pub fn lines_up_to(&self, next_comment: &CommentLines) -> Range<u32> {
+        self.first + self.count..next_comment.first
     }
 
     /// Returns the change that replaces the comment with one line for each of `texts`. Each new line has the prefix of

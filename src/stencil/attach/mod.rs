@@ -65,30 +65,30 @@ pub struct Specifications {
 /// Finds the specifications among the comments of a file.
 pub fn specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'_>) -> Specifications {
     let comments = comment_texts(tree);
-    let mut found = Specifications::default();
+    let mut result = Specifications::default();
     for (order, text) in specification_texts(&comments).into_iter().enumerate() {
         let next = statement_below(&comments, &text);
         let is_declaration = is_declaration(&text.text);
-        let known = found.attached.len() + found.regions.all().len();
-        read(tree, resolved, modules, &mut found, text, next, order);
-        let is_lost = found.attached.len() + found.regions.all().len() == known;
-        found.lost += usize::from(is_lost && !is_declaration);
+        let count_before = result.attached.len() + result.regions.all().len();
+        read(tree, resolved, modules, &mut result, text, next, order);
+        let is_lost = result.attached.len() + result.regions.all().len() == count_before;
+        result.lost += usize::from(is_lost && !is_declaration);
     }
-    found.findings.extend(comments.iter().filter(|comment| comment.own_line).filter_map(|comment| {
-        let (word, meant) = misspelt_keyword(comment.text)?;
+    result.findings.extend(comments.iter().filter(|comment| comment.own_line).filter_map(|comment| {
+        let (word, keyword) = misspelt_keyword(comment.text)?;
         let span = Span::new(comment.start + word.start as u32, comment.start + word.end as u32);
-        let message = format!("This comment is not a specification: did you mean '{meant}'?");
+        let message = format!("This comment is not a specification: did you mean '{keyword}'?");
         Some(finding(tree, &rules::MISSPELT_SPECIFICATION, span, message))
     }));
-    found
+    result
 }
 
-/// Parses one specification comment above the statement `next`, and adds the result or the error to `found`.
+/// Parses one specification comment above the statement `next`, and adds the result or the error to `result`.
 fn read(
     tree: &Tree,
     resolved: &Resolved,
     modules: ModuleRegions<'_>,
-    found: &mut Specifications,
+    result: &mut Specifications,
     text: SpecificationText,
     next: StatementId,
     order: usize,
@@ -96,7 +96,7 @@ fn read(
     let unit = unit_at(tree, next);
     if !text.own_line {
         let message = "A specification must be on its own line, above its statement";
-        found.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+        result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
         return;
     }
     let ParsedSpecification { line, old_spellings } = match parse(&text.text) {
@@ -104,26 +104,26 @@ fn read(
         Err(error) => {
             // An error at the end of the text gets an empty span after the last character.
             let span = span_of(&text, error.offset, error.length);
-            found.findings.push(finding(tree, &rules::MALFORMED_SPECIFICATION, span, error.to_string()));
+            result.findings.push(finding(tree, &rules::MALFORMED_SPECIFICATION, span, error.to_string()));
             return;
         }
     };
     match line {
         SpecificationLine::Declaration(declaration) => {
             let declared = DeclaredRegion { declaration, text, unit, order, old_spellings };
-            let scopes = RegionScopes { tree, resolved, modules, regions: &found.regions };
+            let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
             match scopes.meaning_of(&declared) {
-                Ok(meaning) => found.regions.push(declared, meaning),
-                Err(finding) => found.findings.push(*finding),
+                Ok(meaning) => result.regions.push(declared, meaning),
+                Err(finding) => result.findings.push(*finding),
             }
         }
         SpecificationLine::Specification(specification) => match target(tree, next) {
             Ok(last) => {
                 let statement = next;
-                found.attached.push(Attached { specification, text, statement, last, unit, order, old_spellings });
+                result.attached.push(Attached { specification, text, statement, last, unit, order, old_spellings });
             }
             Err(message) => {
-                found.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+                result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
             }
         },
     }

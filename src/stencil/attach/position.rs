@@ -44,18 +44,18 @@ pub(super) fn statement_below(comments: &[CommentText<'_>], text: &Specification
 /// Returns the program unit that contains a comment directly above the statement `next`.
 pub(super) fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
     let unit = tree.unit_of.get(next).copied().flatten()?;
-    let of = &tree.units[unit];
-    if of.opening == Some(next) { of.parent } else { Some(unit) }
+    let program_unit = &tree.units[unit];
+    if program_unit.opening == Some(next) { program_unit.parent } else { Some(unit) }
 }
 
 /// Returns the finding for a region expression that cannot be evaluated, such as one with an unknown region variable.
 pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError) -> Finding {
-    let (rule, at) = match error {
+    let (rule, span) = match error {
         DenoteError::UnknownVariable(name) => {
             (&rules::UNKNOWN_REGION_VARIABLE, span_of(text, name.offset, name.text.len()))
         }
         DenoteError::InvalidDimension { offset, .. } => (&rules::INVALID_DIMENSION, span_of(text, *offset, 1)),
         DenoteError::TooLarge => (&rules::MALFORMED_SPECIFICATION, whole_span(text)),
     };
-    finding(tree, rule, at, error.to_string())
+    finding(tree, rule, span, error.to_string())
 }

@@ -49,8 +49,8 @@ pub struct RegionDeclarations {
 impl RegionDeclarations {
     /// Adds a declaration. The program unit of the declaration must not already have a region variable with that name.
     pub(super) fn push(&mut self, region: DeclaredRegion, meaning: Denotation) {
-        let at = self.declared.len();
-        self.by_scope.entry(region.unit).or_default().insert(region.declaration.name.key(), at);
+        let index = self.declared.len();
+        self.by_scope.entry(region.unit).or_default().insert(region.declaration.name.key(), index);
         self.declared.push((region, meaning));
     }
 
@@ -73,13 +73,13 @@ pub enum RegionSource<'t> {
     Module(&'t str),
 }
 
-/// Calls `found` with every region variable that a region mentions. The parser bounds how deep regions nest.
-pub fn mentioned<'r>(region: &'r Region, found: &mut dyn FnMut(&'r SpelledName)) {
+/// Calls `visit` with every region variable that a region mentions. The parser bounds how deep regions nest.
+pub fn mentioned<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r SpelledName)) {
     match region {
         Region::Constant(_) => {}
-        Region::Variable(variable) => found(variable),
+        Region::Variable(variable) => visit(variable),
         Region::Sum(operands) | Region::Product(operands) => {
-            operands.iter().for_each(|operand| mentioned(operand, found));
+            operands.iter().for_each(|operand| mentioned(operand, visit));
         }
     }
 }
@@ -98,7 +98,7 @@ pub struct RegionScopes<'t> {
 
 impl<'t> RegionScopes<'t> {
     /// Evaluates a region expression for an array of the given rank. Variables are looked up in `unit`, among the
-    /// declarations in the first `order` specification comments. `usual` has the default loop variable of each array
+    /// declarations in the first `order` specification comments. `default_axes` has the default loop variable of each array
     /// dimension, as in [`Meanings`].
     ///
     /// # Errors
@@ -108,13 +108,13 @@ impl<'t> RegionScopes<'t> {
         &self,
         region: &Region,
         rank: usize,
-        usual: &[Option<usize>],
+        default_axes: &[Option<usize>],
         unit: Option<UnitId>,
         order: usize,
     ) -> Result<Denotation, DenoteError> {
         let regions = |name: &str| self.meaning(name, unit, order);
         let constants = |name: &str| self.constant(name, unit);
-        denote(region, rank, &Meanings { regions: &regions, constants: &constants, usual })
+        denote(region, rank, &Meanings { regions: &regions, constants: &constants, usual: default_axes })
     }
 
     /// Returns the value of a named constant in a unit.
@@ -133,11 +133,12 @@ impl<'t> RegionScopes<'t> {
         let DeclaredRegion { declaration, text, unit, order, .. } = declared;
         let name = declaration.name.key();
         let mut in_terms_of_itself = false;
-        mentioned(&declaration.region, &mut |other| in_terms_of_itself |= other.key() == name);
-        let known = self.regions.in_unit(*unit, &name).is_some();
-        if known || in_terms_of_itself {
-            let how = if known { "is declared twice in one scope" } else { "is declared in terms of itself" };
-            let message = format!("Region variable '{}' {how}", declaration.name.text);
+        mentioned(&declaration.region, &mut |variable| in_terms_of_itself |= variable.key() == name);
+        let is_duplicate = self.regions.in_unit(*unit, &name).is_some();
+        if is_duplicate || in_terms_of_itself {
+            let problem =
+                if is_duplicate { "is declared twice in one scope" } else { "is declared in terms of itself" };
+            let message = format!("Region variable '{}' {problem}", declaration.name.text);
             let rule = &rules::REGION_VARIABLE_REDEFINED;
             return Err(Box::new(finding(self.tree, rule, declared.name_span(), message)));
         }
@@ -155,15 +156,18 @@ impl<'t> RegionScopes<'t> {
         't: 'r,
     {
         let declared: &'t [(DeclaredRegion, Denotation)] = self.regions.all();
-        let of_declarations =
+        let declared_regions =
             declared.iter().map(|(region, _)| (&region.declaration.region, region.unit, region.order));
-        let mut used = BTreeSet::new();
-        for (region, unit, order) in regions.chain(of_declarations) {
-            mentioned(region, &mut |name| used.extend(self.own_declaration(&name.key(), unit, order)));
+        let mut used_indices = BTreeSet::new();
+        for (region, unit, order) in regions.chain(declared_regions) {
+            mentioned(region, &mut |name| used_indices.extend(self.own_declaration(&name.key(), unit, order)));
         }
         let is_exported =
             |region: &DeclaredRegion| region.unit.is_some_and(|unit| self.tree.units[unit].kind == UnitKind::Module);
-        let unused = declared.iter().enumerate().filter(|(at, (region, _))| !used.contains(at) && !is_exported(region));
+        let unused = declared
+            .iter()
+            .enumerate()
+            .filter(|(index, (region, _))| !used_indices.contains(index) && !is_exported(region));
         unused.map(|(_, (region, _))| region).collect()
     }
 
@@ -173,7 +177,7 @@ impl<'t> RegionScopes<'t> {
         let parent = |unit: &UnitId| self.tree.units[*unit].parent;
         std::iter::successors(unit, parent)
             .filter_map(|unit| self.regions.in_unit(Some(unit), name))
-            .find(|&at| self.regions.declared[at].0.order < order)
+            .find(|&index| self.regions.declared[index].0.order < order)
     }
 
     /// Returns the lower-case names of the region variables in a region expression, each with the site of its
@@ -188,16 +192,16 @@ impl<'t> RegionScopes<'t> {
         mentioned(region, &mut |name| {
             names.insert(name.key());
         });
-        let mut found = Vec::new();
+        let mut sources = Vec::new();
         for name in names {
-            if let Some(at) = self.own_declaration(&name, unit, order) {
-                found.push((name, RegionSource::Here(&self.regions.declared[at].0)));
+            if let Some(index) = self.own_declaration(&name, unit, order) {
+                sources.push((name, RegionSource::Here(&self.regions.declared[index].0)));
             } else if let Some(unit) = unit {
                 let declaring = self.exports().declaring(self.modules_used(unit), &name);
-                found.extend(declaring.into_iter().map(|module| (name.clone(), RegionSource::Module(module))));
+                sources.extend(declaring.into_iter().map(|module| (name.clone(), RegionSource::Module(module))));
             }
         }
-        found
+        sources
     }
 
     /// Returns the modules that a unit and its hosts use, innermost first.
@@ -209,8 +213,8 @@ impl<'t> RegionScopes<'t> {
     /// Returns the region that the region variable `name` denotes. The name is looked up in the unit and its hosts,
     /// innermost first, and then in the modules that these units use.
     fn meaning(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<Denotation> {
-        if let Some(at) = self.own_declaration(name, unit, order) {
-            return Some(self.regions.declared[at].1.clone());
+        if let Some(index) = self.own_declaration(name, unit, order) {
+            return Some(self.regions.declared[index].1.clone());
         }
         let unit = unit?;
         self.exports().of_modules(self.modules_used(unit), name, 0)
@@ -242,7 +246,7 @@ impl<'t> Exports<'t> {
         let meanings: Vec<Denotation> =
             declaring.into_iter().filter_map(|module| self.of_declaration(module, name, depth)).collect();
         let first = meanings.first()?;
-        meanings.iter().all(|other| other.union == first.union).then(|| first.clone())
+        meanings.iter().all(|meaning| meaning.union == first.union).then(|| first.clone())
     }
 
     /// Returns the modules whose declaration of `name` is visible through the given used modules.
@@ -274,16 +278,16 @@ impl<'t> Exports<'t> {
             declaring.insert(module);
             return;
         }
-        for used in self.resolved.modules_used_by(module) {
-            self.find_declaring(used, name, visited, declaring);
+        for used_module in self.resolved.modules_used_by(module) {
+            self.find_declaring(used_module, name, visited, declaring);
         }
     }
 
     /// Returns the region that a module's own declaration of `name` denotes.
     fn of_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
-        if let Some(known) = self.known.get(&key) {
-            return known.clone();
+        if let Some(cached_meaning) = self.known.get(&key) {
+            return cached_meaning.clone();
         }
         // Cyclic declarations have no meaning.
         self.known.insert(key.clone(), None);
@@ -341,9 +345,9 @@ pub struct ModuleRegions<'p> {
 }
 
 impl<'p> ModuleRegions<'p> {
-    /// Creates a lookup of the region variables in the modules of `project`. `known` caches them by file.
-    pub fn new(project: &'p Project, known: &'p RegionsByFile) -> Self {
-        ModuleRegions { project, known }
+    /// Creates a lookup of the region variables in the modules of `project`. `cache` caches them by file.
+    pub fn new(project: &'p Project, cache: &'p RegionsByFile) -> Self {
+        ModuleRegions { project, known: cache }
     }
 
     /// Returns the text of the first declaration of the region variable `name` in a module.
@@ -359,15 +363,15 @@ impl<'p> ModuleRegions<'p> {
 /// Returns the region variables that the modules in a file declare.
 fn module_regions(tree: &Tree) -> Vec<ModuleRegion> {
     let comments = comment_texts(tree);
-    let mut found = Vec::new();
+    let mut regions = Vec::new();
     for text in specification_texts(&comments) {
         let Some(unit) = unit_at(tree, statement_below(&comments, &text)) else { continue };
         if let Ok(parsed) = parse(&text.text)
             && let SpecificationLine::Declaration(declaration) = parsed.line
             && matches!(tree.units[unit].kind, UnitKind::Module)
         {
-            found.push(ModuleRegion { module: tree.unit_path(unit), name: declaration.name.key(), text: text.text });
+            regions.push(ModuleRegion { module: tree.unit_path(unit), name: declaration.name.key(), text: text.text });
         }
     }
-    found
+    regions
 }

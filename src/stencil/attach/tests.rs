@@ -7,16 +7,16 @@ use camfort_project::workspace::{Project, SourceOptions};
 use super::*;
 use crate::spec::Region;
 
-/// Calls `look` with the specifications in a Fortran source text and the scopes of their region variables.
-fn with_scopes<T>(file: &str, text: &str, look: impl FnOnce(&Specifications, &RegionScopes<'_>) -> T) -> T {
+/// Calls `inspect` with the specifications in a Fortran source text and the scopes of their region variables.
+fn with_scopes<T>(file: &str, text: &str, inspect: impl FnOnce(&Specifications, &RegionScopes<'_>) -> T) -> T {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new(file), text.to_owned());
     let (tree, resolved) = (view.tree(), view.names());
     let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
-    let found = specifications(tree, resolved, modules);
-    let scopes = RegionScopes { tree, resolved, modules, regions: &found.regions };
-    look(&found, &scopes)
+    let result = specifications(tree, resolved, modules);
+    let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
+    inspect(&result, &scopes)
 }
 
 /// Returns the rule code of a finding and the source text that the finding points to.
@@ -29,7 +29,7 @@ fn finding_text(scopes: &RegionScopes<'_>, finding: &Finding) -> (&'static str, 
 /// Returns the source text of each statement that has a specification, and the findings. For a construct, the text of
 /// its last statement is included.
 fn attached_in(file: &str, text: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
-    with_scopes(file, text, |found, scopes| {
+    with_scopes(file, text, |result, scopes| {
         let source = |id: StatementId| {
             String::from_utf8_lossy(scopes.tree.source.texts.bytes(scopes.tree.statements[id].span)).into_owned()
         };
@@ -37,8 +37,8 @@ fn attached_in(file: &str, text: &str) -> (Vec<String>, Vec<(&'static str, Strin
             None => source(attached.statement),
             Some(last) => format!("{} … {}", source(attached.statement), source(last)),
         };
-        let findings = found.findings.iter().map(|finding| finding_text(scopes, finding));
-        (found.attached.iter().map(below).collect(), findings.collect())
+        let findings = result.findings.iter().map(|finding| finding_text(scopes, finding));
+        (result.attached.iter().map(below).collect(), findings.collect())
     })
 }
 
@@ -80,23 +80,23 @@ fn a_specification_above_a_construct_speaks_of_all_of_it() {
 
 #[test]
 fn unattached_items_are_reported() {
-    let said = "stencil readOnce, pointed(dim=1) :: a".to_owned();
-    assert_eq!(before(""), (vec![], vec![("S006", said.clone())]));
-    assert_eq!(before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", said.clone())]));
+    let specification = "stencil readOnce, pointed(dim=1) :: a".to_owned();
+    assert_eq!(before(""), (vec![], vec![("S006", specification.clone())]));
+    assert_eq!(before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", specification.clone())]));
     // After the last statement, and after a statement on the same line.
-    assert_eq!(attached(&format!("program p\nend program\n{SAID}")), (vec![], vec![("S006", said.clone())]));
+    assert_eq!(attached(&format!("program p\nend program\n{SAID}")), (vec![], vec![("S006", specification.clone())]));
     let after = attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SAID} b(1) = a(1)\nend program\n"));
-    assert_eq!(after, (vec![], vec![("S006", said)]));
+    assert_eq!(after, (vec![], vec![("S006", specification)]));
 }
 
 #[test]
 fn a_malformed_specification_is_found_at_its_fault_and_counted() {
     let text = "subroutine s(a, b)\n real :: a(1), b(1)\n != stencil pointed(dim=0) :: a\n != region :: r = \n b(1) = a(1)\nend\n";
-    with_scopes("s.f90", text, |found, scopes| {
-        let findings: Vec<_> = found.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
+    with_scopes("s.f90", text, |result, scopes| {
+        let findings: Vec<_> = result.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
         assert_eq!(findings, [("S001", "0".to_owned()), ("S001", String::new())]);
         // One of these is not a declaration.
-        assert_eq!((found.lost, found.attached.len()), (1, 0));
+        assert_eq!((result.lost, result.attached.len()), (1, 0));
     });
 }
 
@@ -120,25 +120,28 @@ contains
  end subroutine
 end module
 ";
-    with_scopes("m.f90", text, |found, scopes| {
+    with_scopes("m.f90", text, |result, scopes| {
         let names: Vec<String> =
-            found.regions.all().iter().map(|(region, _)| region.declaration.name.text.clone()).collect();
+            result.regions.all().iter().map(|(region, _)| region.declaration.name.text.clone()).collect();
         assert_eq!(names, ["outside", "r", "q"]);
-        let [in_s, in_t] = found.attached.as_slice() else { panic!("there are two specifications") };
-        let is_known = |name: &str, at: &Attached, order: usize| {
+        let [in_s, in_t] = result.attached.as_slice() else { panic!("there are two specifications") };
+        let is_known = |name: &str, attached: &Attached, order: usize| {
             let parsed = parse(format!("stencil {name} :: a").as_bytes()).expect("it is a specification");
             let SpecificationLine::Specification(specification) = parsed.line else { panic!("it is no declaration") };
-            scopes.denote(&specification.region, 2, &[], at.unit, order).is_ok()
+            scopes.denote(&specification.region, 2, &[], attached.unit, order).is_ok()
         };
         assert!(is_known("q", in_s, in_s.order) && is_known("r", in_s, in_s.order));
         assert!(is_known("r", in_t, in_t.order) && !is_known("q", in_t, in_t.order));
         // It is unknown before its declaration.
-        let (q, _) = &found.regions.all()[2];
-        assert!(!is_known("q", in_s, q.order));
-        let regions: Vec<(&Region, _, _)> =
-            found.attached.iter().map(|one| (&one.specification.region, one.unit, one.order)).collect();
+        let (region_q, _) = &result.regions.all()[2];
+        assert!(!is_known("q", in_s, region_q.order));
+        let regions: Vec<(&Region, _, _)> = result
+            .attached
+            .iter()
+            .map(|attached| (&attached.specification.region, attached.unit, attached.order))
+            .collect();
         let unused: Vec<&str> =
-            scopes.unused(regions.into_iter()).iter().map(|one| one.declaration.name.text.as_str()).collect();
+            scopes.unused(regions.into_iter()).iter().map(|region| region.declaration.name.text.as_str()).collect();
         assert_eq!(unused, ["outside"]);
     });
 }
@@ -147,11 +150,11 @@ end module
 fn a_region_variable_has_one_meaning_in_a_scope() {
     let text = "program p\n!= region :: r = pointed(dim=1)\n!= region :: R = pointed(dim=2)\n!= region :: q = q*r\n\
                 != region :: z = y\nend program\n";
-    with_scopes("p.f90", text, |found, scopes| {
-        let findings: Vec<_> = found.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
+    with_scopes("p.f90", text, |result, scopes| {
+        let findings: Vec<_> = result.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
         let expected = [("S003", "R".to_owned()), ("S003", "q".to_owned()), ("S002", "y".to_owned())];
         assert_eq!(findings, expected);
-        assert_eq!((found.regions.all().len(), found.lost), (1, 0));
+        assert_eq!((result.regions.all().len(), result.lost), (1, 0));
     });
 }
 
@@ -159,8 +162,8 @@ fn a_region_variable_has_one_meaning_in_a_scope() {
 fn a_specification_in_an_inactive_branch_is_reported_there() {
     let text = "subroutine s\n#ifdef NO\n  != stencil pointed(dim=1) :: a\n  ! a remark on a stencil\n  !> an access to it\n#endif\nend\n";
     with_scopes("s.F90", text, |_, scopes| {
-        let found = inactive(scopes.tree);
-        let texts: Vec<&[u8]> = found.iter().map(|&span| scopes.tree.source.texts.bytes(span)).collect();
+        let spans = inactive(scopes.tree);
+        let texts: Vec<&[u8]> = spans.iter().map(|&span| scopes.tree.source.texts.bytes(span)).collect();
         assert_eq!(texts, [b"stencil pointed(dim=1) :: a"]);
     });
 }
@@ -169,8 +172,8 @@ fn a_specification_in_an_inactive_branch_is_reported_there() {
 fn other_lines_take_the_sign_and_the_place_of_the_first() {
     let text =
         "subroutine s(a, b)\n real :: a(9), b(9)\n   !> stencil &\n   !> & pointed(dim=1) :: a\n b(1) = a(1)\nend\n";
-    with_scopes("p.f90", text, |found, scopes| {
-        let lines = CommentLines::from_text(scopes.tree, &found.attached[0].text).expect("it has lines of its own");
+    with_scopes("p.f90", text, |result, scopes| {
+        let lines = CommentLines::from_text(scopes.tree, &result.attached[0].text).expect("it has lines of its own");
         let change = lines.instead(&["one".to_owned(), "two".to_owned()]);
         assert_eq!((change.first_line, change.line_count), (3, 2));
         assert_eq!(change.lines, [b"   !> one".to_vec(), b"   !> two".to_vec()]);

@@ -44,19 +44,21 @@ pub struct SpecificationVerdicts {
 impl SpecificationVerdicts {
     /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
     /// configuration that contains it.
-    pub fn add(&mut self, view: &FileView<'_>, further: SpecificationVerdicts) {
-        let further = further.attached;
-        let mut holds: FxHashMap<Location, bool> = further.iter().cloned().collect();
+    pub fn add(&mut self, view: &FileView<'_>, other_verdicts: SpecificationVerdicts) {
+        let other_verdicts = other_verdicts.attached;
+        let mut verdict_by_location: FxHashMap<Location, bool> = other_verdicts.iter().cloned().collect();
         for (location, verdict) in &mut self.attached {
-            *verdict &= holds.remove(location).unwrap_or(true);
+            *verdict &= verdict_by_location.remove(location).unwrap_or(true);
         }
-        for (location, verdict) in further.into_iter().filter(|(location, _)| holds.contains_key(location)) {
+        for (location, verdict) in
+            other_verdicts.into_iter().filter(|(location, _)| verdict_by_location.contains_key(location))
+        {
             // The primary configuration has already counted the specifications in inactive branches of included files.
             self.specifications += usize::from(view.texts().of_path(&location.path).is_none());
             self.attached.push((location, verdict));
         }
         self.specifications = self.specifications.max(self.attached.len());
-        self.holding = self.attached.iter().filter(|(_, holds)| *holds).count();
+        self.holding = self.attached.iter().filter(|(_, is_satisfied)| *is_satisfied).count();
     }
 }
 
@@ -79,8 +81,8 @@ impl Analysis for Check {
         Check { stencils: Stencils::new(options.stencils), require: options.require }
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-        summarise(view, others)
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> CheckOutcome {
@@ -88,8 +90,8 @@ impl Analysis for Check {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
-        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        further.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
+        let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        other_outcomes.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
         merged
     }
 }
@@ -101,7 +103,7 @@ impl Check {
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileFunctions>,
-        only: Option<&ClaimFilter<'_>>,
+        filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
         let depth = match self.require {
             Require::Nontrivial | Require::All => Depth::Inference,
@@ -113,25 +115,28 @@ impl Check {
             registry: self.stencils.options.rules,
             levels: &self.stencils.options.levels,
             is_checked_itself: &|included| context.project.is_given(included),
-            only,
+            only: filter,
         };
         let scopes = file.scopes();
         let front_end = view.front_end_findings();
-        let Checked { findings, specifications, holding, verdicts, .. } =
+        let Checked { findings, specifications, holding: holding_count, verdicts, .. } =
             check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
-        CheckOutcome { findings, verdicts: SpecificationVerdicts { specifications, holding, attached: verdicts } }
+        CheckOutcome {
+            findings,
+            verdicts: SpecificationVerdicts { specifications, holding: holding_count, attached: verdicts },
+        }
     }
 
-    /// Calls `with` on the specifications and computations of a file and on a solver, so that another analysis can use
+    /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can use
     /// them.
     pub fn with_subject<R>(
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileFunctions>,
-        with: impl FnOnce(CheckInput<'_>, &mut dyn Solver) -> R,
+        action: impl FnOnce(CheckInput<'_>, &mut dyn Solver) -> R,
     ) -> R {
         let file = self.stencils.file(view, context, Depth::Specified);
         let scopes = file.scopes();
-        with(file.check_input(&scopes), &mut self.stencils.solver())
+        action(file.check_input(&scopes), &mut self.stencils.solver())
     }
 }

@@ -26,14 +26,17 @@ pub fn claims<'s>(
     attached: &'s Attached,
     solver: &mut dyn Solver,
 ) -> Vec<CheckedClaim<'s>> {
-    let mut holds = |claim: Claim<'s>| {
+    let mut is_satisfied = |claim: Claim<'s>| {
         let Ok(access) = claim.access() else { return false };
-        let denoted = claim::denote(input, claim);
-        denoted.is_ok_and(|denoted| conformance::violation_of(access.into(), &denoted, solver).is_none())
+        let denoted_claim = claim::denote(input, claim);
+        denoted_claim
+            .is_ok_and(|denoted_claim| conformance::violation_of(access.into(), &denoted_claim, solver).is_none())
     };
-    let of_name = |variable| match locate(input, number, attached, variable) {
-        Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.described)), holds: holds(claim) },
+    let check_variable = |variable| match locate(input, number, attached, variable) {
+        Ok(claim) => {
+            CheckedClaim { read: Some((claim.computation, claim.array.described)), holds: is_satisfied(claim) }
+        }
         Err(_) => CheckedClaim { read: None, holds: false },
     };
-    attached.specification.variables.iter().map(of_name).collect()
+    attached.specification.variables.iter().map(check_variable).collect()
 }

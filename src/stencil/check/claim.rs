@@ -79,17 +79,17 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 ///
 /// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
 pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
-    let (rank, usual) = match claim.access() {
+    let (rank, default_axes) = match claim.access() {
         Ok(access) => (access.usual.len(), access.usual.as_slice()),
         Err(undescribed) => (undescribed.classified.first().map_or(0, |read| read.coordinates.len()), &[][..]),
     };
-    match meaning(input, claim.attached, rank, usual) {
+    match meaning(input, claim.attached, rank, default_axes) {
         Ok(meaning) => Ok(DenotedClaim { claim, meaning }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }
 }
 
-/// Evaluates the region of a specification for an array of the given rank. `usual` maps each array dimension to the
+/// Evaluates the region of a specification for an array of the given rank. `default_axes` maps each array dimension to the
 /// dimension of the assignment's left side whose loop variable it uses by default.
 ///
 /// # Errors
@@ -99,9 +99,10 @@ pub(super) fn meaning(
     input: CheckInput<'_>,
     attached: &Attached,
     rank: usize,
-    usual: &[Option<usize>],
+    default_axes: &[Option<usize>],
 ) -> Result<Denotation, DenoteError> {
-    let meaning = input.scopes.denote(&attached.specification.region, rank, usual, attached.unit, attached.order)?;
+    let meaning =
+        input.scopes.denote(&attached.specification.region, rank, default_axes, attached.unit, attached.order)?;
     Ok(match input.paper {
         true => Denotation { union: on_paper(&meaning.union), ..meaning },
         false => meaning,

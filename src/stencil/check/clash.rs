@@ -18,18 +18,18 @@ pub(super) fn clash(
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<(Finding, usize)> {
-    earlier.iter().enumerate().find_map(|(at, other)| {
-        let (rule, message) = match relation(other, claim, solver)? {
+    earlier.iter().enumerate().find_map(|(index, earlier_claim)| {
+        let (rule, message) = match relation(earlier_claim, claim, solver)? {
             Clash::Repetition => (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way"),
-            Clash::Contradiction(how) => (&rules::CONTRADICTORY_SPECIFICATIONS, how),
+            Clash::Contradiction(message) => (&rules::CONTRADICTORY_SPECIFICATIONS, message),
         };
         let tree = input.scopes.tree;
         let variable = claim.claim.variable;
         let span = span_of(&claim.claim.attached.text, variable.offset, variable.text.len());
         let mut finding = finding(tree, rule, span, format!("'{}' {message}", variable.text));
-        let location = Location::from_span(&tree.source.texts, whole_span(&other.claim.attached.text));
+        let location = Location::from_span(&tree.source.texts, whole_span(&earlier_claim.claim.attached.text));
         finding.marks.push(Mark { location, label: "first specified here".to_owned(), is_primary: false });
-        Some((finding, at))
+        Some((finding, index))
     })
 }
 
@@ -40,21 +40,21 @@ enum Clash {
 
 fn relation(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Clash> {
     use Approximation::{AtLeast, AtMost, Exact};
-    let (one, two) = (&first.claim.attached.specification, &second.claim.attached.specification);
-    if one.kind != two.kind {
+    let (first_specification, two) = (&first.claim.attached.specification, &second.claim.attached.specification);
+    if first_specification.kind != two.kind {
         return Some(Clash::Contradiction("is specified as a stencil and as an access"));
     }
-    if one.read_once != two.read_once {
+    if first_specification.read_once != two.read_once {
         return Some(Clash::Contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.meaning.union.to_index(), second.meaning.union.to_index());
-    let (smaller, larger) = match (one.approximation, two.approximation) {
+    let (smaller, larger) = match (first_specification.approximation, two.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {
                 Comparison::Same => Some(Clash::Repetition),
                 Comparison::Undecided(_) => None,
                 // Two bounds on the same side can both hold.
-                _ if one.approximation != Exact => None,
+                _ if first_specification.approximation != Exact => None,
                 _ => Some(Clash::Contradiction("is specified twice, in different ways")),
             };
         }

@@ -19,17 +19,17 @@ use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorte
 /// keywords (S017).
 pub(super) fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
-    let mut found: Vec<AttributedFinding> =
+    let mut findings: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
         let old_words = old_words(tree, &attached.text, &attached.old_spellings);
-        found.extend(old_words.zip(&attached.old_spellings).map(|(finding, word)| {
+        findings.extend(old_words.zip(&attached.old_spellings).map(|(finding, word)| {
             let edit = CommentEdit { old_words: [word.offset].into(), ..CommentEdit::default() };
             AttributedFinding { finding, anchor: Some(attached.statement), array: None, edits: [(number, edit)].into() }
         }));
     }
     for (declared, _) in input.specifications.regions.all() {
-        found.extend(old_words(tree, &declared.text, &declared.old_spellings).map(|mut finding| {
+        findings.extend(old_words(tree, &declared.text, &declared.old_spellings).map(|mut finding| {
             finding.fix = fix::declaration_fix(tree, declared);
             AttributedFinding::unattached(finding)
         }));
@@ -38,14 +38,14 @@ pub(super) fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let regions = attached.map(|attached| (&attached.specification.region, attached.unit, attached.order));
     for declared in input.scopes.unused(regions) {
         let message = format!("Region variable '{}' is never used", declared.declaration.name.text);
-        found.push(AttributedFinding::unattached(finding(
+        findings.push(AttributedFinding::unattached(finding(
             tree,
             &rules::UNUSED_REGION_VARIABLE,
             declared.name_span(),
             message,
         )));
     }
-    found
+    findings
 }
 
 /// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
@@ -53,14 +53,14 @@ pub(super) fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
 pub(super) fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
-    let is_checked_here = |span: &Span| {
+    let is_checked_with_file = |span: &Span| {
         let path = &texts.text_at(span.start).path;
         *path == texts.root().path || !(request.is_checked_itself)(path)
     };
-    let spans: Vec<Span> = inactive(tree).into_iter().filter(is_checked_here).collect();
+    let spans: Vec<Span> = inactive(tree).into_iter().filter(is_checked_with_file).collect();
     let specifications = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
-    let found = spans.into_iter().map(|span| finding(tree, &rules::INACTIVE_SPECIFICATION, span, message));
-    (found.map(AttributedFinding::unattached).collect(), specifications)
+    let findings = spans.into_iter().map(|span| finding(tree, &rules::INACTIVE_SPECIFICATION, span, message));
+    (findings.map(AttributedFinding::unattached).collect(), specifications)
 }
 
 fn old_words<'t>(
@@ -82,32 +82,34 @@ pub(super) fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Optio
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }
 
-/// Returns an S020 finding for each computation that lacks a required specification. `others` holds the findings so
+/// Returns an S020 finding for each computation that lacks a required specification. `earlier_findings` holds the findings so
 /// far, so that fixes can avoid the comments that those findings edit.
 pub(super) fn missing(
     input: CheckInput<'_>,
     covered: &Covered,
     require: Require,
-    others: &[AttributedFinding],
+    earlier_findings: &[AttributedFinding],
 ) -> Vec<AttributedFinding> {
-    let in_question = others.iter().flat_map(|other| other.edits.keys().copied()).collect();
-    let mut found = Vec::new();
+    let in_question = earlier_findings.iter().flat_map(|finding| finding.edits.keys().copied()).collect();
+    let mut findings = Vec::new();
     let is_required = |specification: &&InferredSpecification| match require {
         Require::Nothing => false,
         Require::Nontrivial => !specification.is_trivial(),
         Require::All => true,
     };
     let computations = input.inference.computations.iter();
-    for computation in computations.filter(|one| one.reads_neighbour || require == Require::All) {
+    for computation in computations.filter(|computation| computation.reads_neighbour || require == Require::All) {
         let covered = covered.get(&computation.statement);
         let required: Vec<_> = computation.specifications.iter().filter(is_required).collect();
-        let texts: Vec<String> = required.iter().filter_map(|one| remaining(one, covered)).collect();
+        let texts: Vec<String> =
+            required.iter().filter_map(|specification| remaining(specification, covered)).collect();
         if texts.is_empty() {
             continue;
         }
         let is_covered = |name: &str| covered.is_some_and(|covered| covered.contains(&name.to_ascii_lowercase()));
         let mut names: Vec<String> = Vec::new();
-        for name in required.iter().flat_map(|one| &one.variables).filter(|name| !is_covered(name)) {
+        for name in required.iter().flat_map(|specification| &specification.variables).filter(|name| !is_covered(name))
+        {
             let quoted = format!("'{name}'");
             if !names.contains(&quoted) {
                 names.push(quoted);
@@ -121,7 +123,7 @@ pub(super) fn missing(
             Some(number) => missing.edits.entry(number).or_default().added = texts,
             None => missing.finding.fix = fix::insertion(input, computation, &texts),
         }
-        found.push(missing);
+        findings.push(missing);
     }
-    found
+    findings
 }

@@ -92,15 +92,15 @@ impl Violation {
 /// Returns the violation with the highest priority among the claims on one array, and the violated claim. Returns
 /// `None` if all claims hold.
 pub(super) fn first_violation(
-    reading: ArrayReads<'_>,
+    reads: ArrayReads<'_>,
     claims: &[DenotedClaim<'_>],
     solver: &mut dyn Solver,
 ) -> Option<(Violation, usize)> {
     let mut worst: Option<(Violation, usize)> = None;
-    for (at, claim) in claims.iter().enumerate() {
-        let Some(wrong) = violation_of(reading, claim, solver) else { continue };
-        if worst.as_ref().is_none_or(|(other, _)| wrong.rank() < other.rank()) {
-            worst = Some((wrong, at));
+    for (index, claim) in claims.iter().enumerate() {
+        let Some(violation) = violation_of(reads, claim, solver) else { continue };
+        if worst.as_ref().is_none_or(|(worst_violation, _)| violation.rank() < worst_violation.rank()) {
+            worst = Some((violation, index));
         }
     }
     worst
@@ -108,42 +108,43 @@ pub(super) fn first_violation(
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
 pub(super) fn violation_of(
-    reading: ArrayReads<'_>,
+    reads: ArrayReads<'_>,
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    violation(reading, &claim.claim.attached.specification, &claim.meaning.union, solver)
+    violation(reads, &claim.claim.attached.specification, &claim.meaning.union, solver)
 }
 
 /// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
 /// holds.
 pub(super) fn violation(
-    reading: ArrayReads<'_>,
-    said: &Specification,
+    array_reads: ArrayReads<'_>,
+    specification: &Specification,
     region: &Unf<Interval>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    if said.kind != reading.kind {
+    if specification.kind != array_reads.kind {
         return Some(Violation::Kind);
     }
-    let sets = ComparedSets::new(reading.reads, region);
-    if let Some(dimension) = sets.other_direction(said.approximation) {
+    let sets = ComparedSets::new(array_reads.reads, region);
+    if let Some(dimension) = sets.other_direction(specification.approximation) {
         return Some(Violation::Direction { dimension });
     }
-    if said.read_once && !reading.read_once {
+    if specification.read_once && !array_reads.read_once {
         return Some(Violation::Repeated);
     }
-    let wrong = match difference(&sets, said.approximation, solver) {
+    let violation = match difference(&sets, specification.approximation, solver) {
         Some(Violation::Region { not_allowed, not_read })
-            if sets.have_fixed() && difference(&sets.with_fixed_alike(), said.approximation, solver).is_none() =>
+            if sets.have_fixed()
+                && difference(&sets.with_fixed_alike(), specification.approximation, solver).is_none() =>
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
-        wrong => wrong,
+        violation => violation,
     };
-    match wrong {
-        None if !said.read_once && reading.read_once => Some(Violation::NotReadOnce),
-        wrong => wrong,
+    match violation {
+        None if !specification.read_once && array_reads.read_once => Some(Violation::NotReadOnce),
+        violation => violation,
     }
 }
 
@@ -169,6 +170,6 @@ fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dy
             Answer::Unknown(reason) => return Some(Violation::Undecided(reason)),
         }
     }
-    let differs = not_allowed.is_some() || not_read.is_some();
-    differs.then_some(Violation::Region { not_allowed, not_read })
+    let has_difference = not_allowed.is_some() || not_read.is_some();
+    has_difference.then_some(Violation::Region { not_allowed, not_read })
 }

@@ -12,14 +12,14 @@ use super::input::CheckInput;
 use crate::computations::{ArrayAccess, Computation, Reason, Undescribed};
 use crate::spec::SpelledName;
 
-/// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `of_kind` is
+/// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `is_kind_violation` is
 /// set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's left side is then
 /// searched too.
 pub(super) fn of_described(
     input: CheckInput<'_>,
     claim: &Claim<'_>,
     access: &ArrayAccess,
-    of_kind: bool,
+    is_kind_violation: bool,
 ) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
@@ -31,7 +31,7 @@ pub(super) fn of_described(
         let target = left_side(input, claim.computation).filter(is_bare)?;
         doubt_of(input, claim.computation.statement, target)
     };
-    in_reads.or_else(|| of_kind.then(on_left).flatten()).map(sentence)
+    in_reads.or_else(|| is_kind_violation.then(on_left).flatten()).map(sentence)
 }
 
 /// Returns a sentence about a name of unknown meaning that may be the reason why an array's reads cannot be described,
@@ -41,15 +41,16 @@ pub(super) fn of_undescribed(
     computation: &Computation,
     undescribed: &Undescribed,
 ) -> Option<String> {
-    let blamed = undescribed.span;
+    let blamed_span = undescribed.span;
     // The reference to a procedure encloses the array that is passed to it.
-    let is_blamed = |span: Span| blamed.encloses(span) || span.encloses(blamed);
+    let is_blamed = |span: Span| blamed_span.encloses(span) || span.encloses(blamed_span);
     let statements = &input.scopes.tree.statements;
-    let mut holding = statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed));
-    let mut at_place = || holding.find_map(|(id, _)| doubt(input, computation, id, is_blamed));
+    let mut enclosing_statements =
+        statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
+    let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| doubt(input, computation, id, is_blamed));
     let may_be_of_bounds = matches!(undescribed.reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
     let on_left = || doubt_of(input, computation.statement, left_side(input, computation)?);
-    at_place().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(sentence)
+    in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(sentence)
 }
 
 /// Returns a sentence about a name of unknown meaning that may explain why a computation does not appear to read a
@@ -73,20 +74,20 @@ pub(super) fn of_not_read(
     };
     in_flow.or_else(|| {
         references(input, statement).into_iter().find_map(|(reference, _)| {
-            let doubt = is_named(reference).then(|| doubt_of(input, statement, reference)).flatten();
-            doubt.map(sentence)
+            let unknown_name = is_named(reference).then(|| doubt_of(input, statement, reference)).flatten();
+            unknown_name.map(sentence)
         })
     })
 }
 
-fn sentence(doubt: Doubt) -> String {
-    let Doubt { subject, modules } = doubt;
+fn sentence(unknown_name: Doubt) -> String {
+    let Doubt { subject, modules } = unknown_name;
     let quoted: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
     match quoted.split_last() {
         None => format!("{subject} is unknown: no declaration was found"),
-        Some((only, [])) => format!("{subject} is unknown, because module {only} was not found"),
-        Some((last, others)) => {
-            format!("{subject} is unknown, because modules {} and {last} were not found", others.join(", "))
+        Some((module, [])) => format!("{subject} is unknown, because module {module} was not found"),
+        Some((last, leading_modules)) => {
+            format!("{subject} is unknown, because modules {} and {last} were not found", leading_modules.join(", "))
         }
     }
 }
@@ -96,21 +97,22 @@ fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s
     assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }
 
-/// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_meant` accepts are
+/// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_candidate` accepts are
 /// considered.
 fn doubt(
     input: CheckInput<'_>,
     computation: &Computation,
     statement: StatementId,
-    is_meant: impl Fn(Span) -> bool,
+    is_candidate: impl Fn(Span) -> bool,
 ) -> Option<Doubt> {
     // A loop variable is an integer whatever its declaration.
     let is_counted = |reference: &Reference| {
         let symbol = reference.as_name().and_then(|name| input.scopes.resolved.symbol_at(statement, name.name));
-        computation.loops.iter().any(|&(counted, _)| Some(counted) == symbol)
+        computation.loops.iter().any(|&(loop_variable, _)| Some(loop_variable) == symbol)
     };
-    let mut references =
-        references(input, statement).into_iter().filter(|(reference, span)| is_meant(*span) && !is_counted(reference));
+    let mut references = references(input, statement)
+        .into_iter()
+        .filter(|(reference, span)| is_candidate(*span) && !is_counted(reference));
     references.find_map(|(reference, _)| doubt_of(input, statement, reference))
 }
 

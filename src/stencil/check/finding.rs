@@ -39,25 +39,28 @@ pub struct WitnessRecord {
 pub(super) fn violation_finding(
     input: CheckInput<'_>,
     claims: &[DenotedClaim<'_>],
-    at: usize,
+    index: usize,
     access: &ArrayAccess,
-    wrong: &Violation,
+    violation: &Violation,
     inferred: &[String],
 ) -> Finding {
-    let claim = &claims[at];
-    if !matches!(wrong, Violation::Undecided(_))
-        && let Some(doubt) = doubt::of_described(input, &claim.claim, access, *wrong == Violation::Kind)
+    let claim = &claims[index];
+    if !matches!(violation, Violation::Undecided(_))
+        && let Some(explanation) = doubt::of_described(input, &claim.claim, access, *violation == Violation::Kind)
     {
-        return not_checked(input, &claim.claim, &doubt);
+        return not_checked(input, &claim.claim, &explanation);
     }
     let name = &claim.claim.variable.text;
-    let said = &claim.claim.attached.specification;
-    let (rule, message): (&'static Rule, String) = match wrong {
+    let specification = &claim.claim.attached.specification;
+    let (rule, message): (&'static Rule, String) = match violation {
         Violation::Kind => {
-            let (is, says) = (access.kind, said.kind);
+            let (actual_kind, specified_kind) = (access.kind, specification.kind);
             (
                 &rules::KIND_DIFFERS,
-                format!("The computation is {}, but the specification of '{name}' says {says}", a(is)),
+                format!(
+                    "The computation is {}, but the specification of '{name}' says {specified_kind}",
+                    a(actual_kind)
+                ),
             )
         }
         Violation::Repeated => (&rules::REPEATED_READ, format!("The same element of '{name}' is read more than once")),
@@ -79,7 +82,7 @@ pub(super) fn violation_finding(
         ),
     };
     let mut finding = at_computation(input, claim.claim.computation, rule, message);
-    match wrong {
+    match violation {
         Violation::Region { not_allowed, not_read } | Violation::FixedIndex { not_allowed, not_read } => {
             explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
         }
@@ -89,7 +92,7 @@ pub(super) fn violation_finding(
             mark_repeated(input, &mut finding, access);
         }
         Violation::Kind => {
-            mark_specification(input, &mut finding, &claim.claim, &format!("says {}", said.kind));
+            mark_specification(input, &mut finding, &claim.claim, &format!("says {}", specification.kind));
             finding.remark(why_kind(access.kind));
         }
         Violation::NotReadOnce => {
@@ -145,7 +148,8 @@ fn explain_region(
 ) {
     let left = &claim.claim.computation.left;
     let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
-    let specified = claim.meaning.names.iter().map(|(&(at, code), name)| ((at - 1, code), name.as_str().into()));
+    let specified =
+        claim.meaning.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let names: ConstantNames = specified.chain(access.constant_names.clone()).collect();
     let set = notation::set(&sets.specified, &names);
     let verb = match claim.claim.attached.specification.approximation {
@@ -153,34 +157,34 @@ fn explain_region(
         Approximation::Exact if not_allowed.is_none() => "requires",
         Approximation::Exact | Approximation::AtMost => "allows",
     };
-    let indices = |at: &[i64]| {
-        let places = at.iter().enumerate();
-        places.map(|(dimension, &code)| index_record(dimension, code, &names)).collect()
+    let indices = |witness: &[i64]| {
+        let codes = witness.iter().enumerate();
+        codes.map(|(dimension, &code)| index_record(dimension, code, &names)).collect()
     };
-    let reference = |at: &[i64]| notation::reference_at(input, left, access, &names, at).unwrap_or_default();
-    if let Some(at) = not_allowed {
+    let reference = |witness: &[i64]| notation::reference_at(input, left, access, &names, witness).unwrap_or_default();
+    if let Some(witness) = not_allowed {
         mark_not_allowed(input, finding, claim, access);
-        let record = WitnessRecord { offset: indices(at), is_read: true, reference: reference(at) };
+        let record = WitnessRecord { offset: indices(witness), is_read: true, reference: reference(witness) };
         finding.record(DataRecord::WITNESS, &record);
     }
     let specified = notation::with_noun(&format!("offset{}", plural(&sets.specified)), &set);
     mark_specification(input, finding, &claim.claim, &format!("{verb} {specified}"));
-    if let Some(at) = not_read {
-        let reference = reference(at);
+    if let Some(witness) = not_read {
+        let reference = reference(witness);
         let in_source = if reference.is_empty() { String::new() } else { format!(", that is '{reference}'") };
-        let unread = notation::read(&names, &at.iter().copied().map(Some).collect::<Offsets>());
+        let unread = notation::read(&names, &witness.iter().copied().map(Some).collect::<Offsets>());
         finding.remark(format!("Specified but never read: {unread}{in_source}"));
-        finding.record(DataRecord::WITNESS, &WitnessRecord { offset: indices(at), is_read: false, reference });
+        finding.record(DataRecord::WITNESS, &WitnessRecord { offset: indices(witness), is_read: false, reference });
     }
 }
 
 /// Returns the ending of "offset" or "offsets", whichever word introduces the set `union` in a message.
 fn plural(union: &Unf<IntegerSet>) -> &'static str {
-    let is_one = |component: &Component<IntegerSet>| match component {
+    let is_singleton = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => matches!(set.ranges(), [(first, last)] if first == last),
         Component::Every => false,
     };
-    let is_single = matches!(union.schemes(), [scheme] if scheme.components.iter().all(is_one));
+    let is_single = matches!(union.schemes(), [scheme] if scheme.components.iter().all(is_singleton));
     if is_single { "" } else { "s" }
 }
 
@@ -197,20 +201,21 @@ fn explain_direction(
     let specified = sets::directions(&sets.specified, dimension);
     let left = &claim.claim.computation.left;
     let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
-    let followed = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).direction();
-    let all = access.reads.iter().filter_map(|read| Some((read, followed(read)?)));
-    let mut guilty: Vec<_> = all.clone().filter(|(_, direction)| !specified.contains(direction)).collect();
-    if guilty.is_empty() {
-        guilty.extend(all);
+    let direction_of = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).direction();
+    let directed_reads = access.reads.iter().filter_map(|read| Some((read, direction_of(read)?)));
+    let mut offending_reads: Vec<_> =
+        directed_reads.clone().filter(|(_, direction)| !specified.contains(direction)).collect();
+    if offending_reads.is_empty() {
+        offending_reads.extend(directed_reads);
     }
     let number = dimension + 1;
-    for (read, direction) in guilty.iter().take(MAX_MARKED) {
+    for (read, direction) in offending_reads.iter().take(MAX_MARKED) {
         let label = format!("dimension {number} runs over {}", words_for(*direction));
         mark(input, finding, subscript_span(access, read, dimension), &label, true);
     }
-    let says: Vec<String> = specified.into_iter().map(words_for).collect();
-    let says = format!("says that dimension {number} runs over {}", says.join(" and over "));
-    mark_specification(input, finding, &claim.claim, &says);
+    let phrases: Vec<String> = specified.into_iter().map(words_for).collect();
+    let specification_label = format!("says that dimension {number} runs over {}", phrases.join(" and over "));
+    mark_specification(input, finding, &claim.claim, &specification_label);
 }
 
 /// Returns the phrase with which a message names the loop variable of a subscript.
@@ -221,24 +226,24 @@ fn direction_text(
     dimension: usize,
     direction: Direction,
 ) -> String {
-    let of_left = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
-    let along = match direction {
+    let left_axis = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
+    let left_dimension = match direction {
         Direction::Free => return "a variable that is not on the left side (free)".to_owned(),
-        Direction::Along(of) => Some(of),
+        Direction::Along(axis_number) => Some(axis_number),
         Direction::Usual => access.usual.get(dimension).copied().flatten(),
     };
     let origin = notation::origin(left, access, dimension, direction).and_then(|origin| origin.text());
-    if let (Some(of), Some(origin)) = (along, origin) {
-        return format!("'{origin}', as dimension {of} of the left side does");
+    if let (Some(axis_number), Some(origin)) = (left_dimension, origin) {
+        return format!("'{origin}', as dimension {axis_number} of the left side does");
     }
-    match along.and_then(|of| Some((of, of_left(of)?))) {
-        Some((of, axis @ Axis::Variable(_))) => {
-            let variable = notation::over_axis(input, axis, left.written.as_ref().map(|written| written.span), 0);
-            format!("'{variable}', as dimension {of} of the left side does")
+    match left_dimension.and_then(|axis_number| Some((axis_number, left_axis(axis_number)?))) {
+        Some((axis_number, axis @ Axis::Variable(_))) => {
+            let variable = notation::over_axis(input, axis, left.written.as_ref().map(|target| target.span), 0);
+            format!("'{variable}', as dimension {axis_number} of the left side does")
         }
-        Some((of, Axis::Section(_))) => format!("the range of dimension {of} of the left side"),
-        None => match along {
-            Some(of) => format!("the range of dimension {of} of the left side"),
+        Some((axis_number, Axis::Section(_))) => format!("the range of dimension {axis_number} of the left side"),
+        None => match left_dimension {
+            Some(axis_number) => format!("the range of dimension {axis_number} of the left side"),
             None => "the next variable of the left side in order".to_owned(),
         },
     }
@@ -246,23 +251,23 @@ fn direction_text(
 
 /// Returns the span of a read's subscript in a dimension, or of the whole reference if the subscript is implicit.
 fn subscript_span(access: &ArrayAccess, read: &RelativeRead, dimension: usize) -> Span {
-    let written = access.classified.iter().find(|one| one.span == read.span && one.is_plain);
-    written.and_then(|one| one.subscripts.get(dimension)).map_or(read.span, |subscript| subscript.span)
+    let source_read = access.classified.iter().find(|candidate| candidate.span == read.span && candidate.is_plain);
+    source_read.and_then(|reference| reference.subscripts.get(dimension)).map_or(read.span, |subscript| subscript.span)
 }
 
 fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>, access: &ArrayAccess) {
     let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
-    let guilty: Vec<(&RelativeRead, &Offsets)> =
-        sets.outside().into_iter().map(|at| (&access.reads[at], &sets.spoken[at])).collect();
-    for (read, offsets) in guilty.iter().take(MAX_MARKED) {
+    let offending_reads: Vec<(&RelativeRead, &Offsets)> =
+        sets.outside().into_iter().map(|index| (&access.reads[index], &sets.spoken[index])).collect();
+    for (read, offsets) in offending_reads.iter().take(MAX_MARKED) {
         let label = format!(
             "reads {}, which the specification does not allow",
             notation::read(&access.constant_names, offsets)
         );
         mark(input, finding, read.span, &label, true);
     }
-    if guilty.len() > MAX_MARKED {
-        finding.remark(format!("{} more reads also violate the specification", guilty.len() - MAX_MARKED));
+    if offending_reads.len() > MAX_MARKED {
+        finding.remark(format!("{} more reads also violate the specification", offending_reads.len() - MAX_MARKED));
     }
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
     let constrains = |offsets: &Offsets| {
@@ -271,7 +276,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
             pairs.into_iter().any(|(component, offset)| offset.is_none() && !component.is_every())
         })
     };
-    if guilty.iter().any(|(_, offsets)| constrains(offsets)) {
+    if offending_reads.iter().any(|(_, offsets)| constrains(offsets)) {
         finding.remark("A subscript without a loop variable is treated as if it could have any offset".to_owned());
     }
 }
@@ -286,10 +291,10 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
     }
 }
 
-/// Builds the S018 finding for a claim that cannot be checked. `doubt` describes the name of unknown meaning on which
+/// Builds the S018 finding for a claim that cannot be checked. `explanation` describes the name of unknown meaning on which
 /// the verdict depends.
-pub(super) fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Finding {
-    let message = format!("The specification of '{}' is not checked: {doubt}", claim.variable.text);
+pub(super) fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, explanation: &str) -> Finding {
+    let message = format!("The specification of '{}' is not checked: {explanation}", claim.variable.text);
     let mut finding = at_computation(input, claim.computation, &rules::NOT_CHECKED, message);
     mark_specification(input, &mut finding, claim, "cannot be verified");
     finding
@@ -297,8 +302,8 @@ pub(super) fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str)
 
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
 pub(super) fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Undescribed) -> Finding {
-    if let Some(doubt) = doubt::of_undescribed(input, claim.computation, undescribed) {
-        let mut finding = not_checked(input, &claim, &doubt);
+    if let Some(explanation) = doubt::of_undescribed(input, claim.computation, undescribed) {
+        let mut finding = not_checked(input, &claim, &explanation);
         mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
         return finding;
     }
@@ -322,11 +327,11 @@ pub(super) fn not_read(
     computation: Option<&Computation>,
 ) -> Finding {
     let tree = input.scopes.tree;
-    let doubt = doubt::of_not_read(input, attached.statement, computation, variable);
-    let (rule, message) = match &doubt {
+    let explanation = doubt::of_not_read(input, attached.statement, computation, variable);
+    let (rule, message) = match &explanation {
         None => (&rules::ARRAY_NOT_READ, format!("'{}' is not read by this computation", variable.text)),
-        Some(doubt) => {
-            (&rules::NOT_CHECKED, format!("The specification of '{}' is not checked: {doubt}", variable.text))
+        Some(explanation) => {
+            (&rules::NOT_CHECKED, format!("The specification of '{}' is not checked: {explanation}", variable.text))
         }
     };
     let mut finding = finding(tree, rule, input.statement_span(attached.statement), message);
@@ -335,7 +340,7 @@ pub(super) fn not_read(
         input,
         &mut finding,
         span,
-        if doubt.is_some() { "cannot be verified" } else { "not read by the next statement" },
+        if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" },
         false,
     );
     if let Some(computation) = computation {

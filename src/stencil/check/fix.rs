@@ -29,11 +29,11 @@ pub(super) fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> Comme
 }
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
-pub(super) fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
-    let whole = rewritten(input, &joined(found, |_| true));
-    let safe = rewritten(input, &joined(found, |rule| rule.is_fix_safe));
+pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFinding]) {
+    let full_rewrite = rewritten(input, &joined(findings, |_| true));
+    let safe = rewritten(input, &joined(findings, |rule| rule.is_fix_safe));
     let attached = &input.specifications.attached;
-    for AttributedFinding { finding, anchor, edits, .. } in found {
+    for AttributedFinding { finding, anchor, edits, .. } in findings {
         let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attached[number].statement));
         // A comment above a macro or an included line describes code that is written elsewhere, so it is not edited.
         if anchors.any(|statement| is_included_or_expanded(input.scopes.tree, statement)) {
@@ -54,17 +54,17 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding
         let Some(description) = finding.rule.fix else { continue };
         if edits.values().any(|edit| !edit.is_empty()) {
             let safe_changes = finding.rule.is_fix_safe.then(|| changes(&safe));
-            let changes = changes(&whole);
+            let changes = changes(&full_rewrite);
             finding.fix = (!changes.is_empty()).then_some(Fix { description, changes, safe_changes });
         }
     }
 }
 
 /// Merges the comment edits of all findings whose rule `is_wanted` accepts, giving one edit per comment.
-fn joined(found: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
+fn joined(findings: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
     let mut joined = CommentEdits::new();
-    let wanted = found.iter().filter(|found| is_wanted(found.finding.rule));
-    for (number, edit) in wanted.flat_map(|found| &found.edits) {
+    let selected_findings = findings.iter().filter(|entry| is_wanted(entry.finding.rule));
+    for (number, edit) in selected_findings.flat_map(|entry| &entry.edits) {
         joined.entry(*number).or_default().join(edit);
     }
     joined
@@ -85,8 +85,8 @@ pub(super) fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<
 /// Returns the S020 fix that inserts the missing specifications directly above the statement. This fix is used when the
 /// new specifications cannot be merged into the existing comments.
 pub(super) fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
-    let place = insertion_point(input.scopes.tree, computation, '=');
-    let lines = texts.iter().map(|text| [place.start.as_slice(), text.as_bytes()].concat()).collect();
-    let change = LineChange { first_line: place.line, line_count: 0, lines };
+    let point = insertion_point(input.scopes.tree, computation, '=');
+    let lines = texts.iter().map(|text| [point.start.as_slice(), text.as_bytes()].concat()).collect();
+    let change = LineChange { first_line: point.line, line_count: 0, lines };
     Some(safe_fix(rules::MISSING_SPECIFICATION.fix?, change))
 }

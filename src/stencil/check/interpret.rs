@@ -19,21 +19,22 @@ pub(crate) fn as_specified(input: CheckInput<'_>) -> Descriptions {
     let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&Attached>)> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
         for claim in attached.specification.variables.iter().flat_map(|name| locate(input, number, attached, name)) {
-            let at = arrays(claim.computation).position(|array| array.key() == claim.array.key());
-            if let Some(at) = at.filter(|at| claim.computation.interpretations.contains_key(at)) {
-                let group = groups.entry((claim.computation.statement, at));
+            let array_index = arrays(claim.computation).position(|array| array.key() == claim.array.key());
+            if let Some(array_index) = array_index.filter(|index| claim.computation.interpretations.contains_key(index))
+            {
+                let group = groups.entry((claim.computation.statement, array_index));
                 group.or_insert((claim.computation, Vec::new())).1.push(attached);
             }
         }
     }
     let mut descriptions = Descriptions::new();
-    for ((statement, at), (computation, claims)) in groups {
-        let possible = &computation.interpretations[&at];
-        let mut described = possible.describe(&computation.left, &interpretations(input, &claims, possible.rank()));
-        if let (Ok(access), Ok(inferred)) = (&mut described, &computation.arrays[at]) {
+    for ((statement, array_index), (computation, claims)) in groups {
+        let possible = &computation.interpretations[&array_index];
+        let mut description = possible.describe(&computation.left, &interpretations(input, &claims, possible.rank()));
+        if let (Ok(access), Ok(inferred)) = (&mut description, &computation.arrays[array_index]) {
             access.inferred = (access.reads != inferred.reads).then(|| Box::new(inferred.clone()));
         }
-        descriptions.insert((statement, at), described);
+        descriptions.insert((statement, array_index), description);
     }
     descriptions
 }
@@ -42,7 +43,9 @@ pub(crate) fn as_specified(input: CheckInput<'_>) -> Descriptions {
 pub(super) fn interpretations(input: CheckInput<'_>, claims: &[&Attached], rank: usize) -> Vec<Interpretation> {
     let mut chosen = vec![Interpretation::default(); rank];
     for region in claims.iter().flat_map(|attached| meaning(input, attached, rank, &[])) {
-        for (dimension, component) in region.union.schemes().iter().flat_map(|one| one.components.iter().enumerate()) {
+        for (dimension, component) in
+            region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate())
+        {
             if let Component::Within(interval) = component {
                 chosen[dimension].offsets |= interval.direction().is_some();
                 chosen[dimension].names |= matches!(interval.fixed(), Some(DecodedIndex::Named(_)));

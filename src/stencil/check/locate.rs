@@ -24,11 +24,11 @@ pub(super) fn locate<'s>(
     attached: &'s Attached,
     variable: &'s SpelledName,
 ) -> Result<Claim<'s>, Box<Finding>> {
-    let found = match attached.last {
+    let result = match attached.last {
         None => above_assignment(input, attached, variable),
         Some(last) => above_construct(input, attached, last, variable),
     };
-    found.map(|(computation, array)| Claim { number, attached, variable, computation, array })
+    result.map(|(computation, array)| Claim { number, attached, variable, computation, array })
 }
 
 fn above_assignment<'s>(
@@ -37,12 +37,13 @@ fn above_assignment<'s>(
     variable: &SpelledName,
 ) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
     let computation = computation_of(input, attached.statement);
-    let found = computation.map(|computation| (computation, find(input, computation, attached.statement, variable)));
-    match found.as_ref().map(|(computation, arrays)| (*computation, arrays.as_slice())) {
+    let candidates =
+        computation.map(|computation| (computation, find(input, computation, attached.statement, variable)));
+    match candidates.as_ref().map(|(computation, arrays)| (*computation, arrays.as_slice())) {
         Some((computation, [array])) => Ok((computation, *array)),
         None | Some((_, [])) => Err(Box::new(not_read(input, attached, variable, computation))),
-        Some((_, several)) => {
-            let names: Vec<String> = several.iter().map(|array| format!("'{}'", array.spelling())).collect();
+        Some((_, ambiguous_arrays)) => {
+            let names: Vec<String> = ambiguous_arrays.iter().map(|array| format!("'{}'", array.spelling())).collect();
             let message = format!("'{}' is ambiguous between {}: write the full name", variable.text, names.join(", "));
             Err(unattached(input, attached, variable, message))
         }
@@ -53,8 +54,8 @@ fn above_assignment<'s>(
 /// specification.
 pub(super) fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
     let computations = input.computations;
-    let at = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
-    computations.get(at)
+    let index = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
+    computations.get(index)
 }
 
 /// Finds the array that a specification names, if the specification is above a DO, FORALL or WHERE construct. Exactly
@@ -68,7 +69,7 @@ fn above_construct<'s>(
     let name = &variable.text;
     let computations = input.computations;
     let first = computations.partition_point(|computation| computation.statement < attached.statement);
-    let mut reading: Vec<_> = computations[first..]
+    let mut candidates: Vec<_> = computations[first..]
         .iter()
         .take_while(|computation| computation.statement <= last)
         .filter(|computation| computation.is_root)
@@ -77,20 +78,20 @@ fn above_construct<'s>(
         })
         .collect();
     // A specification above a loop describes the computation that varies with the loop, if there is one.
-    if reading.iter().any(|(computation, _)| !computation.is_origin_root) {
-        reading.retain(|(computation, _)| !computation.is_origin_root);
+    if candidates.iter().any(|(computation, _)| !computation.is_origin_root) {
+        candidates.retain(|(computation, _)| !computation.is_origin_root);
     }
     let tree = input.scopes.tree;
-    let message = match reading.as_slice() {
-        [found] => return Ok(*found),
+    let message = match candidates.as_slice() {
+        [candidate] => return Ok(*candidate),
         [] => format!("No array computation in this construct reads '{name}'"),
-        several => {
-            let place = |(computation, array): &(&Computation, ComputationArray<'_>)| {
+        ambiguous_candidates => {
+            let describe = |(computation, array): &(&Computation, ComputationArray<'_>)| {
                 let line = tree.source.texts.locate(input.statement_span(computation.statement)).1.line;
                 format!("'{}' in line {line}", array.spelling())
             };
-            let places: Vec<String> = several.iter().map(place).collect();
-            format!("'{name}' is ambiguous in this construct: {}", places.join(", "))
+            let descriptions: Vec<String> = ambiguous_candidates.iter().map(describe).collect();
+            format!("'{name}' is ambiguous in this construct: {}", descriptions.join(", "))
         }
     };
     Err(unattached(input, attached, variable, message))
@@ -112,23 +113,23 @@ fn find<'s>(
     variable: &SpelledName,
 ) -> Vec<ComputationArray<'s>> {
     let name = variable.key();
-    let named: Vec<ComputationArray<'s>> = arrays(computation).filter(|array| array.name() == name).collect();
+    let exact_matches: Vec<ComputationArray<'s>> = arrays(computation).filter(|array| array.name() == name).collect();
     let is_seen = |array: &&ComputationArray<'s>| {
         let symbol = array.key().symbol;
         let resolved = input.scopes.resolved;
         resolved.symbol_at(above, resolved.symbol(symbol).name) == Some(symbol)
     };
-    match named.as_slice() {
+    match exact_matches.as_slice() {
         [] => {
             let declared = declared_at(input, above, &name);
-            let is_meant = |array: &ComputationArray<'s>| {
+            let is_partial_match = |array: &ComputationArray<'s>| {
                 array.name().split('%').any(|part| part == name)
                     && declared.is_none_or(|symbol| array.key().symbol == symbol)
             };
-            arrays(computation).filter(is_meant).collect()
+            arrays(computation).filter(is_partial_match).collect()
         }
-        [_] => named,
-        several => several.iter().find(is_seen).map_or(named.clone(), |array| vec![*array]),
+        [_] => exact_matches,
+        candidates => candidates.iter().find(is_seen).map_or(exact_matches.clone(), |array| vec![*array]),
     }
 }
 

@@ -63,9 +63,9 @@ pub fn check(
     request: CheckRequest<'_>,
     front_end: Vec<Finding>,
 ) -> Checked {
-    let mut checking =
+    let mut checker =
         Checking { input, solver, found: Vec::new(), checked: BTreeMap::new(), shortened: BTreeSet::new() };
-    let mut wrong: BTreeSet<usize> = BTreeSet::new();
+    let mut failed_specifications: BTreeSet<usize> = BTreeSet::new();
     let mut groups: BTreeMap<(StatementId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
         for variable in &attached.specification.variables {
@@ -74,9 +74,9 @@ pub fn check(
                     groups.entry((claim.computation.statement, claim.array.key().clone())).or_default().push(claim);
                 }
                 Err(finding) => {
-                    wrong.insert(number);
-                    checking.note_missing(attached, variable, &finding);
-                    checking.found.push(AttributedFinding::at_statement(*finding, attached.statement, [number]));
+                    failed_specifications.insert(number);
+                    checker.note_missing(attached, variable, &finding);
+                    checker.found.push(AttributedFinding::at_statement(*finding, attached.statement, [number]));
                 }
             }
         }
@@ -85,28 +85,31 @@ pub fn check(
     for ((statement, _), claims) in groups {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.number).collect();
         covered.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
-        if !checking.check_claims(claims) {
-            wrong.extend(numbers);
+        if !checker.check_claims(claims) {
+            failed_specifications.extend(numbers);
         }
     }
-    let mut found = checking.found;
-    add_hints(input, checking.checked.values(), &mut found);
-    found.extend(front_end.into_iter().map(AttributedFinding::unattached));
-    found.extend(comments::findings(input));
+    let mut findings = checker.found;
+    add_hints(input, checker.checked.values(), &mut findings);
+    findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
+    findings.extend(comments::findings(input));
     let (inactive, in_inactive_branches) = comments::in_inactive_branches(input.scopes.tree, request);
-    found.extend(inactive);
-    found.extend(comments::missing(input, &covered, request.require, &found));
-    let found = silence(input, found, request);
+    findings.extend(inactive);
+    findings.extend(comments::missing(input, &covered, request.require, &findings));
+    let findings = silence(input, findings, request);
     let attached = input.specifications.attached.len();
     let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attached)| {
-        (Location::from_span(&input.scopes.tree.source.texts, whole_span(&attached.text)), !wrong.contains(&number))
+        (
+            Location::from_span(&input.scopes.tree.source.texts, whole_span(&attached.text)),
+            !failed_specifications.contains(&number),
+        )
     });
     Checked {
-        broken: broken(input, &found),
-        findings: reported(input, found, request),
+        broken: broken(input, &findings),
+        findings: reported(input, findings, request),
         covered,
         specifications: attached + input.specifications.lost + in_inactive_branches,
-        holding: attached - wrong.len(),
+        holding: attached - failed_specifications.len(),
         verdicts: verdicts.collect(),
     }
 }
@@ -116,7 +119,7 @@ pub fn check(
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
     checked: impl Iterator<Item = &'j CheckedStatement<'s>> + Clone,
-    found: &mut [AttributedFinding],
+    findings: &mut [AttributedFinding],
 ) where
     's: 'j,
 {
@@ -124,14 +127,14 @@ fn add_hints<'s, 'j>(
     let conventions = LazyCell::new(|| Conventions::new(input));
     let confirmed = LazyCell::new(|| Confirmed::new(input, checked.clone().filter(|checked| !has_findings(checked))));
     let repairs = |checked| Repairs::new(input, checked, &conventions, &confirmed);
-    let all: Vec<Repairs<'_, '_>> = checked.clone().filter(has_findings).map(repairs).collect();
-    let cleared = repair::cleared(&all);
-    for repairs in &all {
+    let statement_repairs: Vec<Repairs<'_, '_>> = checked.clone().filter(has_findings).map(repairs).collect();
+    let cleared = repair::cleared(&statement_repairs);
+    for repairs in &statement_repairs {
         let hints = repairs.likeliest(&cleared);
         for number in repairs.findings() {
-            let finding = &mut found[number].finding;
+            let finding = &mut findings[number].finding;
             repair::add(input, &hints, finding);
-            finding.has_other_repairs = matches!(hints[..], [only] if !repairs.is_unrivalled(only, &cleared));
+            finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_unrivalled(hint, &cleared));
         }
     }
 }
@@ -139,50 +142,54 @@ fn add_hints<'s, 'j>(
 /// Removes the suppressed findings, and reports the unused `allow` comments.
 fn silence(
     input: CheckInput<'_>,
-    mut found: Vec<AttributedFinding>,
+    mut findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
     let mut allowances = Allowances::read(&input.scopes.tree.source, request.registry);
-    found.retain(|found| {
-        let anchor = found.anchor.map(|statement| input.place_of(statement));
-        !allowances.silence(&found.finding, anchor.as_ref())
+    findings.retain(|entry| {
+        let anchor = entry.anchor.map(|statement| input.place_of(statement));
+        !allowances.silence(&entry.finding, anchor.as_ref())
     });
     // Another run may require the missing specification.
-    let is_asked = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
-    let unused = allowances.unused(|rule| rule.is_reported_by("check") && is_asked(rule));
-    found.extend(unused.map(AttributedFinding::unattached));
-    found.extend(allowances.faults.into_iter().map(AttributedFinding::unattached));
-    found
+    let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
+    let unused = allowances.unused(|rule| rule.is_reported_by("check") && is_enabled(rule));
+    findings.extend(unused.map(AttributedFinding::unattached));
+    findings.extend(allowances.faults.into_iter().map(AttributedFinding::unattached));
+    findings
 }
 
 /// Returns the rules for which an error was found in the input file.
-fn broken(input: CheckInput<'_>, found: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
-    let here = &input.scopes.tree.source.texts.root().path;
-    let findings = found.iter().map(|found| &found.finding);
-    let errors = findings.filter(|one| one.rule.level == Level::Error && one.location.path == *here);
+fn broken(input: CheckInput<'_>, attributed_findings: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
+    let input_path = &input.scopes.tree.source.texts.root().path;
+    let findings = attributed_findings.iter().map(|entry| &entry.finding);
+    let errors = findings.filter(|finding| finding.rule.level == Level::Error && finding.location.path == *input_path);
     errors.map(|finding| finding.rule).collect()
 }
 
 /// Returns the findings to report, sorted by location. Fixes are attached last, so that they cover only reported
 /// findings.
-fn reported(input: CheckInput<'_>, mut found: Vec<AttributedFinding>, request: CheckRequest<'_>) -> Vec<Finding> {
-    found.retain(|AttributedFinding { finding, .. }| {
+fn reported(
+    input: CheckInput<'_>,
+    mut attributed_findings: Vec<AttributedFinding>,
+    request: CheckRequest<'_>,
+) -> Vec<Finding> {
+    attributed_findings.retain(|AttributedFinding { finding, .. }| {
         request.levels.level(finding.rule, &finding.location.path) != Level::Off
     });
-    if let Some(only) = request.only {
-        found.retain(|found| {
-            let is_wanted = |(statement, name): &(StatementId, String)| only(&input.place_of(*statement), name);
-            found.array.as_ref().is_some_and(is_wanted)
+    if let Some(filter) = request.only {
+        attributed_findings.retain(|entry| {
+            let is_wanted = |(statement, name): &(StatementId, String)| filter(&input.place_of(*statement), name);
+            entry.array.as_ref().is_some_and(is_wanted)
         });
     }
-    fix::attach_fixes(input, &mut found);
+    fix::attach_fixes(input, &mut attributed_findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
         if let Some((_, name)) = &array {
             finding.concerns(name);
         }
         finding
     };
-    let mut findings: Vec<Finding> = found.into_iter().map(with_subject).collect();
+    let mut findings: Vec<Finding> = attributed_findings.into_iter().map(with_subject).collect();
     sort_findings(&mut findings);
     findings
 }
@@ -271,27 +278,28 @@ impl<'s> Checking<'s, '_> {
             }
         };
         let mut group = self.group(claims, access.into());
-        let standing: Vec<Claim<'s>> = group.standing.iter().map(|denoted| denoted.claim).collect();
-        let wrong = conformance::first_violation(access.into(), &group.standing, self.solver);
-        self.report_meaningless(&mut group, access, wrong.is_none());
+        let remaining_claims: Vec<Claim<'s>> = group.standing.iter().map(|denoted_claim| denoted_claim.claim).collect();
+        let worst_violation = conformance::first_violation(access.into(), &group.standing, self.solver);
+        self.report_meaningless(&mut group, access, worst_violation.is_none());
         let Some(first) = group.standing.first() else { return false };
-        match wrong {
+        match worst_violation {
             None => {
-                group.standing.iter().for_each(|denoted| self.shorten(denoted));
+                group.standing.iter().for_each(|denoted_claim| self.shorten(denoted_claim));
                 self.tighten(&group, access);
-                self.record_checked(&standing, false);
+                self.record_checked(&remaining_claims, false);
                 group.all_stand
             }
-            Some((wrong, at)) => {
+            Some((violation, claim_index)) => {
                 let inferred = specifications_of(access, self.language(&group));
-                let finding = finding::violation_finding(self.input, &group.standing, at, access, &wrong, &inferred);
+                let finding =
+                    finding::violation_finding(self.input, &group.standing, claim_index, access, &violation, &inferred);
                 let was_run = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
                 let edits = match was_run {
                     true => self.replacement(&group, access.into(), &inferred),
                     false => CommentEdits::new(),
                 };
                 self.report(finding, &first.claim, edits);
-                self.record_checked(&standing, wrong.is_of_reads());
+                self.record_checked(&remaining_claims, violation.is_of_reads());
                 false
             }
         }
@@ -300,8 +308,9 @@ impl<'s> Checking<'s, '_> {
     /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes
     /// the inferred specification, or removes the claim if another exact claim already holds.
     fn report_meaningless(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
-        let is_exact =
-            |denoted: &DenotedClaim<'_>| denoted.claim.attached.specification.approximation == Approximation::Exact;
+        let is_exact = |denoted_claim: &DenotedClaim<'_>| {
+            denoted_claim.claim.attached.specification.approximation == Approximation::Exact
+        };
         let inferred = specifications_of(access, self.language(group));
         let edits = match others_hold && group.standing.iter().any(is_exact) {
             true => fix::dropping(group.beyond_the_rank()),
@@ -320,30 +329,31 @@ impl<'s> Checking<'s, '_> {
 
     /// Evaluates the regions of the claims on one array, and reports each claim that repeats or contradicts an earlier
     /// claim.
-    fn group(&mut self, claims: Vec<Claim<'s>>, reading: ArrayReads<'_>) -> ClaimGroup<'s> {
+    fn group(&mut self, claims: Vec<Claim<'s>>, reads: ArrayReads<'_>) -> ClaimGroup<'s> {
         let mut group =
             ClaimGroup { standing: Vec::new(), clashing: Vec::new(), meaningless: Vec::new(), all_stand: true };
         for claim in claims {
-            let denoted = match claim::denote(self.input, claim) {
-                Ok(denoted) => denoted,
+            let denoted_claim = match claim::denote(self.input, claim) {
+                Ok(denoted_claim) => denoted_claim,
                 Err(finding) => {
                     group.all_stand = false;
                     group.meaningless.push((claim, *finding));
                     continue;
                 }
             };
-            match clash::clash(self.input, &group.standing, &denoted, self.solver) {
-                None => group.standing.push(denoted),
+            match clash::clash(self.input, &group.standing, &denoted_claim, self.solver) {
+                None => group.standing.push(denoted_claim),
                 Some((finding, earlier)) => {
                     let is_repetition = finding.rule == &rules::DUPLICATE_SPECIFICATION;
-                    let goes = match is_repetition {
-                        true => Some(&denoted),
-                        false => self.contradicted(&group.standing[earlier], &denoted, reading),
+                    let dropped_claim = match is_repetition {
+                        true => Some(&denoted_claim),
+                        false => self.contradicted(&group.standing[earlier], &denoted_claim, reads),
                     };
-                    let edits = goes.map(|denoted| fix::dropping([denoted.claim])).unwrap_or_default();
+                    let edits =
+                        dropped_claim.map(|denoted_claim| fix::dropping([denoted_claim.claim])).unwrap_or_default();
                     self.report(finding, &claim, edits);
                     group.all_stand &= is_repetition;
-                    group.clashing.push(denoted);
+                    group.clashing.push(denoted_claim);
                 }
             }
         }
@@ -355,27 +365,32 @@ impl<'s> Checking<'s, '_> {
     fn contradicted<'d>(
         &mut self,
         earlier: &'d DenotedClaim<'s>,
-        later: &'d DenotedClaim<'s>,
-        reading: ArrayReads<'_>,
+        later_claim: &'d DenotedClaim<'s>,
+        reads: ArrayReads<'_>,
     ) -> Option<&'d DenotedClaim<'s>> {
-        match conformance::violation_of(reading, later, self.solver) {
+        match conformance::violation_of(reads, later_claim, self.solver) {
             None => Some(earlier),
             Some(Violation::Undecided(_)) => None,
-            Some(_) => Some(later),
+            Some(_) => Some(later_claim),
         }
     }
 
     /// Returns the edits that replace the claims on one array with the inferred specifications. If a duplicate or
     /// contradictory claim agrees with the code, that claim is retained instead.
-    fn replacement(&mut self, group: &ClaimGroup<'s>, reading: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
+    fn replacement(&mut self, group: &ClaimGroup<'s>, reads: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
         if inferred.is_empty() {
             return CommentEdits::new();
         }
-        let holds = |claim: &&DenotedClaim<'s>| conformance::violation_of(reading, claim, self.solver).is_none();
-        let (right, wrong): (Vec<_>, Vec<_>) = group.clashing.iter().partition(holds);
-        let goes = group.standing.iter().chain(wrong).map(|denoted| denoted.claim).chain(group.beyond_the_rank());
-        let first = goes.clone().next();
-        let mut edits = fix::dropping(goes);
+        let is_satisfied = |claim: &&DenotedClaim<'s>| conformance::violation_of(reads, claim, self.solver).is_none();
+        let (right, violated_claims): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
+        let dropped_claims = group
+            .standing
+            .iter()
+            .chain(violated_claims)
+            .map(|denoted_claim| denoted_claim.claim)
+            .chain(group.beyond_the_rank());
+        let first = dropped_claims.clone().next();
+        let mut edits = fix::dropping(dropped_claims);
         if let (Some(first), true) = (first, right.is_empty()) {
             edits.entry(first.number).or_default().added.extend_from_slice(inferred);
         }
@@ -385,9 +400,11 @@ impl<'s> Checking<'s, '_> {
     /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions
     /// are enabled if the claims use them.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
-        let have_fixed = group.standing.iter().any(|denoted| {
-            let components = denoted.meaning.union.schemes().iter().flat_map(|scheme| &scheme.components);
-            components.into_iter().any(|one| matches!(one, Component::Within(interval) if interval.fixed().is_some()))
+        let have_fixed = group.standing.iter().any(|denoted_claim| {
+            let components = denoted_claim.meaning.union.schemes().iter().flat_map(|scheme| &scheme.components);
+            components
+                .into_iter()
+                .any(|component| matches!(component, Component::Within(interval) if interval.fixed().is_some()))
         });
         Language { paper: self.input.paper, fixed: have_fixed }
     }
@@ -395,19 +412,21 @@ impl<'s> Checking<'s, '_> {
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
     /// one array.
     fn tighten(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
-        let is_bound =
-            |denoted: &&DenotedClaim<'s>| denoted.claim.attached.specification.approximation != Approximation::Exact;
+        let is_bound = |denoted_claim: &&DenotedClaim<'s>| {
+            denoted_claim.claim.attached.specification.approximation != Approximation::Exact
+        };
         let may_tell = group.all_stand && !self.input.paper;
         let Some(first) = group.standing.iter().find(is_bound).filter(|_| may_tell) else { return };
         let language = self.language(group);
         let regions = regions_of(access, language);
         let is_exact = matches!(regions.as_slice(), [(Approximation::Exact, _)]);
-        let are_loose = group.standing.iter().filter(is_bound).any(|denoted| self.is_loose(denoted, &regions));
+        let are_loose =
+            group.standing.iter().filter(is_bound).any(|denoted_claim| self.is_loose(denoted_claim, &regions));
         if !(is_exact || are_loose) {
             return;
         }
-        let how = if is_exact { "exactly" } else { "by a tighter bound" };
-        let message = format!("The reads of '{}' can be specified {how}", first.claim.variable.text);
+        let manner = if is_exact { "exactly" } else { "by a tighter bound" };
+        let message = format!("The reads of '{}' can be specified {manner}", first.claim.variable.text);
         let span = whole_span(&first.claim.attached.text);
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
         let inferred = specifications_of(access, language);
@@ -417,30 +436,30 @@ impl<'s> Checking<'s, '_> {
     }
 
     /// Returns whether the inferred `regions` include a tighter bound than the bound that the claim states.
-    fn is_loose(&mut self, denoted: &DenotedClaim<'s>, regions: &[(Approximation, Unf<Interval>)]) -> bool {
-        let approximation = denoted.claim.attached.specification.approximation;
-        let claimed = denoted.meaning.union.to_index();
+    fn is_loose(&mut self, denoted_claim: &DenotedClaim<'s>, regions: &[(Approximation, Unf<Interval>)]) -> bool {
+        let approximation = denoted_claim.claim.attached.specification.approximation;
+        let claimed = denoted_claim.meaning.union.to_index();
         regions.iter().filter(|(bound, _)| *bound == approximation).any(|(bound, region)| {
             let tight = region.to_index();
             let (larger, smaller) = match bound {
                 Approximation::AtLeast => (&tight, &claimed),
                 Approximation::Exact | Approximation::AtMost => (&claimed, &tight),
             };
-            let differs = matches!(self.solver.difference(larger, smaller), Answer::Witness(_));
-            differs && self.solver.difference(smaller, larger) == Answer::Empty
+            let has_difference = matches!(self.solver.difference(larger, smaller), Answer::Witness(_));
+            has_difference && self.solver.difference(smaller, larger) == Answer::Empty
         })
     }
 
     /// Reports an overlong specification (S021), once for each comment.
-    fn shorten(&mut self, denoted: &DenotedClaim<'s>) {
-        let number = denoted.claim.number;
+    fn shorten(&mut self, denoted_claim: &DenotedClaim<'s>) {
+        let number = denoted_claim.claim.number;
         if self.shortened.contains(&number) {
             return;
         }
-        if let Some((finding, region)) = comments::overlong(self.input, denoted) {
+        if let Some((finding, region)) = comments::overlong(self.input, denoted_claim) {
             self.shortened.insert(number);
             let edit = CommentEdit { region: Some(region), ..CommentEdit::default() };
-            self.report(finding, &denoted.claim, CommentEdits::from([(number, edit)]));
+            self.report(finding, &denoted_claim.claim, CommentEdits::from([(number, edit)]));
         }
     }
 }

@@ -46,12 +46,12 @@ fn named_index(names: &ConstantNames, dimension: usize, code: i64) -> String {
 
 /// Formats a set of indices as `(-1..1, 0) and (0, -1..1)`, with `any` for an unconstrained dimension.
 pub(super) fn set(union: &Unf<IntegerSet>, names: &ConstantNames) -> String {
-    let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(|one| box_text(one, names)).collect();
-    let more = union.schemes().len() - boxes.len();
-    match (boxes.len(), more) {
+    let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(|scheme| box_text(scheme, names)).collect();
+    let omitted_count = union.schemes().len() - boxes.len();
+    match (boxes.len(), omitted_count) {
         (0, _) => "none".to_owned(),
         (_, 0) => boxes.join(" and "),
-        _ => format!("{} and {more} more ranges of offsets", boxes.join(", ")),
+        _ => format!("{} and {omitted_count} more ranges of offsets", boxes.join(", ")),
     }
 }
 
@@ -74,7 +74,9 @@ fn set_text(set: &IntegerSet) -> String {
             DecodedIndex::decode(next),
             DecodedIndex::decode(end),
         ) {
-            (DecodedIndex::Offset(one, -1), DecodedIndex::Offset(other, 1), _) => one == other,
+            (DecodedIndex::Offset(left_direction, -1), DecodedIndex::Offset(right_direction, 1), _) => {
+                left_direction == right_direction
+            }
             _ => false,
         };
         match ranges.next_if(around_zero) {
@@ -124,8 +126,8 @@ pub fn offsets(names: &ConstantNames, offsets: &[Option<i64>]) -> String {
 fn tuple(components: impl Iterator<Item = String>) -> String {
     let components: Vec<String> = components.collect();
     match components.as_slice() {
-        [one] => one.clone(),
-        several => format!("({})", several.join(", ")),
+        [component] => component.clone(),
+        texts => format!("({})", texts.join(", ")),
     }
 }
 
@@ -148,11 +150,11 @@ pub(super) fn reference_at(
     left: &LeftSide,
     access: &ArrayAccess,
     names: &ConstantNames,
-    at: &[i64],
+    indices: &[i64],
 ) -> Option<String> {
     let reads = &access.classified;
     let has_section = |read: &ClassifiedRead| {
-        read.coordinates.iter().any(|one| matches!(one, Coordinate::Relative(Axis::Section(_), _)))
+        read.coordinates.iter().any(|coordinate| matches!(coordinate, Coordinate::Relative(Axis::Section(_), _)))
     };
     let is_pattern = |read: &&ClassifiedRead| read.ordinal == 0 && (input.paper || !has_section(read));
     let pattern = reads.iter().find(|read| read.is_plain).or_else(|| reads.iter().find(is_pattern))?;
@@ -162,15 +164,15 @@ pub(super) fn reference_at(
             Coordinate::Absolute(_) => None,
         })
     };
-    let of_left = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
-    let mut subscripts = Vec::with_capacity(at.len());
-    for (dimension, &code) in at.iter().enumerate() {
+    let left_axis = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
+    let mut subscripts = Vec::with_capacity(indices.len());
+    for (dimension, &code) in indices.iter().enumerate() {
         let axis = match DecodedIndex::decode(code) {
-            DecodedIndex::Offset(Direction::Along(of), _) => of_left(of),
+            DecodedIndex::Offset(Direction::Along(left_dimension), _) => left_axis(left_dimension),
             DecodedIndex::Offset(Direction::Free, _) => {
                 axes_in(dimension).map(|(axis, _)| axis).find(|axis| !left.axes.contains_key(axis))
             }
-            DecodedIndex::Offset(Direction::Usual, _) => match access.usual[dimension].and_then(of_left) {
+            DecodedIndex::Offset(Direction::Usual, _) => match access.usual[dimension].and_then(left_axis) {
                 Some(axis) => Some(axis),
                 None => axes_in(dimension).next().map(|(axis, _)| axis),
             },
@@ -179,14 +181,17 @@ pub(super) fn reference_at(
         subscripts.push(match (DecodedIndex::decode(code), axis) {
             (DecodedIndex::Offset(_, offset), Some(axis)) => {
                 let constant = offset.checked_add(left.origin(axis))?;
-                let spelt_in = (0..at.len()).flat_map(axes_in).find(|(other, _)| *other == axis).map(|(_, span)| span);
+                let spelt_in = (0..indices.len())
+                    .flat_map(axes_in)
+                    .find(|(read_axis, _)| *read_axis == axis)
+                    .map(|(_, span)| span);
                 over_axis(input, axis, spelt_in, constant)
             }
             (DecodedIndex::Offset(direction, offset), None) => match origin(left, access, dimension, direction) {
                 Some(origin) => origin.with_offset(origin.offset.checked_add(offset)?)?.text()?,
                 None => compact(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
             },
-            (place, _) => match (names.get(&(dimension, code)), place) {
+            (index, _) => match (names.get(&(dimension, code)), index) {
                 (Some(name), _) => name.to_string(),
                 (None, DecodedIndex::Fixed(value)) => value.to_string(),
                 (None, _) => return None,
@@ -205,8 +210,8 @@ pub(super) fn origin(
 ) -> Option<BasedIndex> {
     access.reads.iter().find_map(|read| DecodedIndex::decode(read.offsets[dimension]?).direction())?;
     match (direction, access.usual[dimension]) {
-        (Direction::Along(of), _) | (Direction::Usual, Some(of)) => {
-            left.bases().find(|&(at, _)| at + 1 == of).map(|(_, origin)| origin.clone())
+        (Direction::Along(left_dimension), _) | (Direction::Usual, Some(left_dimension)) => {
+            left.bases().find(|&(index, _)| index + 1 == left_dimension).map(|(_, origin)| origin.clone())
         }
         (Direction::Usual | Direction::Free, _) => {
             let mut bases = access.classified.iter().filter_map(|read| read.based(dimension));
@@ -223,8 +228,8 @@ pub(super) fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span
             let name = input.scopes.tree.names.text(input.scopes.resolved.symbol(symbol).name);
             let source = spelt_in.and_then(|span| compact(input.scopes.tree, span)).unwrap_or_default();
             let is_sign = |character: char| !(character.is_ascii_alphanumeric() || character == '_');
-            let spelt = source.split(is_sign).find(|word| word.eq_ignore_ascii_case(name));
-            spelt.unwrap_or(name).to_owned()
+            let spelling = source.split(is_sign).find(|word| word.eq_ignore_ascii_case(name));
+            spelling.unwrap_or(name).to_owned()
         }
     };
     shifted_name(&variable, constant)
@@ -235,12 +240,12 @@ pub(super) fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span
 pub(super) fn reference_with(
     tree: &Tree,
     reference: Span,
-    written: &[WrittenSubscript],
+    written_subscripts: &[WrittenSubscript],
     subscripts: &[String],
 ) -> Option<String> {
     let mut text = String::new();
     let mut from = reference.start;
-    for (WrittenSubscript { span, .. }, subscript) in written.iter().zip(subscripts) {
+    for (WrittenSubscript { span, .. }, subscript) in written_subscripts.iter().zip(subscripts) {
         if span.start < from || span.start == reference.start || span.end > reference.end {
             return None;
         }

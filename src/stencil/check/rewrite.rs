@@ -57,8 +57,8 @@ pub(super) fn last_of_inferred_group(
     in_question: &BTreeSet<usize>,
 ) -> Option<usize> {
     let attached = &input.specifications.attached;
-    let numbers = attached.partition_point(|one| one.statement < statement)
-        ..attached.partition_point(|one| one.statement <= statement);
+    let numbers = attached.partition_point(|comment| comment.statement < statement)
+        ..attached.partition_point(|comment| comment.statement <= statement);
     if in_question.range(numbers.clone()).next().is_some() {
         return None;
     }
@@ -82,8 +82,8 @@ struct GroupComment<'s> {
 impl<'s> GroupComment<'s> {
     fn new(input: CheckInput<'s>, number: usize, edit: Option<&CommentEdit>) -> Self {
         let attached = &input.specifications.attached[number];
-        let nothing = CommentEdit::default();
-        let edit = edit.unwrap_or(&nothing);
+        let empty_edit = CommentEdit::default();
+        let edit = edit.unwrap_or(&empty_edit);
         GroupComment {
             number,
             attached,
@@ -110,12 +110,13 @@ impl<'s> GroupComment<'s> {
 /// input file, are in the form that `infer` writes, and have the same prefix and no trailing comment.
 fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> Option<Vec<&'t [u8]>> {
     let lines = |comment: &GroupComment<'_>| {
-        CommentLines::from_text(tree, &comment.attached.text).filter(|it| it.is_in_root && comment.is_as_inferred())
+        CommentLines::from_text(tree, &comment.attached.text)
+            .filter(|comment_lines| comment_lines.is_in_root && comment.is_as_inferred())
     };
-    let all: Vec<CommentLines> = comments.iter().map(lines).collect::<Option<_>>()?;
-    let between = all.windows(2).flat_map(|pair| pair[0].lines_up_to(&pair[1]));
+    let comment_lines: Vec<CommentLines> = comments.iter().map(lines).collect::<Option<_>>()?;
+    let between = comment_lines.windows(2).flat_map(|pair| pair[0].lines_up_to(&pair[1]));
     let between = between.map(|line| tree.source.texts.root().line(line));
-    all.iter().all(|lines| lines.is_like(&all[0])).then(|| between.collect())
+    comment_lines.iter().all(|lines| lines.is_like(&comment_lines[0])).then(|| between.collect())
 }
 
 /// Regenerates the specification comments above one statement as a whole. Returns `None` if each comment should be
@@ -129,8 +130,8 @@ fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, 
     }
     let mut lines = put_together(comments.iter().flat_map(|comment| comment.texts.iter().map(String::as_str)));
     let mut changes = BTreeMap::new();
-    for (at, comment) in comments.iter().enumerate() {
-        let count = if at + 1 == comments.len() { lines.len() } else { lines.len().min(1) };
+    for (index, comment) in comments.iter().enumerate() {
+        let count = if index + 1 == comments.len() { lines.len() } else { lines.len().min(1) };
         let texts: Vec<String> = lines.drain(..count).collect();
         if comment.is_edited || texts != comment.texts {
             changes.insert(comment.number, comment.instead(tree, &texts)?);
@@ -160,15 +161,15 @@ fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
 
 /// Returns the lines of a comment after an edit.
 fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
-    let said = &attached.specification;
+    let specification = &attached.specification;
     let variables: Vec<_> =
-        said.variables.iter().filter(|name| !edit.dropped.contains(&name.offset)).cloned().collect();
+        specification.variables.iter().filter(|name| !edit.dropped.contains(&name.offset)).cloned().collect();
     let mut texts = Vec::new();
     if !variables.is_empty() {
         texts.push(match &edit.region {
-            Some(region) => Specification { region: region.clone(), variables, ..said.clone() }.to_string(),
+            Some(region) => Specification { region: region.clone(), variables, ..specification.clone() }.to_string(),
             None => {
-                let head = said.variables.first().map_or(0, |name| name.offset);
+                let head = specification.variables.first().map_or(0, |name| name.offset);
                 let names: Vec<&str> = variables.iter().map(|name| name.text.as_str()).collect();
                 let is_planned = |word: &&OldSpelling| edit.old_words.contains(&word.offset);
                 let region = todays_words(&attached.text, attached.old_spellings.iter().filter(is_planned), head);

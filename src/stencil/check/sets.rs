@@ -33,10 +33,11 @@ impl ComparedSets {
         let specified = meaning.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
         let speaks_of_fixed = |dimension: usize| dimension < specified.rank() && components(dimension).any(has_fixed);
-        let spoken = spoken(reads, speaks_of_fixed);
-        let code = union_of(spoken.iter(), specified.rank());
-        let alike = (0..specified.rank()).map(|dimension| components(dimension).any(holds_any_fixed)).collect();
-        ComparedSets { code, specified, spoken, alike: Vec::new() }.made_alike(alike)
+        let read_offsets = spoken(reads, speaks_of_fixed);
+        let code = union_of(read_offsets.iter(), specified.rank());
+        let merged_dimensions =
+            (0..specified.rank()).map(|dimension| components(dimension).any(holds_any_fixed)).collect();
+        ComparedSets { code, specified, spoken: read_offsets, alike: Vec::new() }.made_alike(merged_dimensions)
     }
 
     /// Returns the sets with all fixed indices treated as equal.
@@ -44,14 +45,14 @@ impl ComparedSets {
         self.clone().made_alike(vec![true; self.specified.rank()])
     }
 
-    fn made_alike(self, alike: Vec<bool>) -> Self {
-        if !alike.contains(&true) {
-            return ComparedSets { alike, ..self };
+    fn made_alike(self, merged_dimensions: Vec<bool>) -> Self {
+        if !merged_dimensions.contains(&true) {
+            return ComparedSets { alike: merged_dimensions, ..self };
         }
         ComparedSets {
-            code: with_fixed_alike(&self.code, &alike),
-            specified: with_fixed_alike(&self.specified, &alike),
-            alike,
+            code: with_fixed_alike(&self.code, &merged_dimensions),
+            specified: with_fixed_alike(&self.specified, &merged_dimensions),
+            alike: merged_dimensions,
             ..self
         }
     }
@@ -59,8 +60,8 @@ impl ComparedSets {
     /// Returns the positions, in the list of reads, of the reads that are outside the specified set.
     pub(super) fn outside(&self) -> Vec<usize> {
         let mut native = Native::default();
-        let is_outside = |at: &usize| {
-            let read = union_of(std::iter::once(&self.spoken[*at]), self.specified.rank());
+        let is_outside = |index: &usize| {
+            let read = union_of(std::iter::once(&self.spoken[*index]), self.specified.rank());
             native.difference(&with_fixed_alike(&read, &self.alike), &self.specified) != Answer::Empty
         };
         (0..self.spoken.len()).filter(is_outside).collect()
@@ -69,9 +70,9 @@ impl ComparedSets {
     /// Prepares an index vector on which the sets differ for use in a message. In each dimension whose fixed indices
     /// are treated as equal, a fixed index is replaced by the unknown fixed index.
     pub(super) fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
-        for (place, alike) in vector.iter_mut().zip(&self.alike) {
-            if *alike && (ANY_FIXED.0..=ANY_FIXED.1).contains(place) {
-                *place = SOME_FIXED;
+        for (code, is_merged) in vector.iter_mut().zip(&self.alike) {
+            if *is_merged && (ANY_FIXED.0..=ANY_FIXED.1).contains(code) {
+                *code = SOME_FIXED;
             }
         }
         vector
@@ -86,7 +87,7 @@ impl ComparedSets {
     /// Returns the first dimension, counted from 0, in which the code uses a different loop variable from the specified
     /// one.
     pub(super) fn other_direction(&self, approximation: Approximation) -> Option<usize> {
-        let differ = |dimension: &usize| {
+        let has_mismatch = |dimension: &usize| {
             let (code, specified) = (directions(&self.code, *dimension), directions(&self.specified, *dimension));
             let both_have_some = !code.is_empty() && !specified.is_empty();
             both_have_some
@@ -96,18 +97,18 @@ impl ComparedSets {
                     Approximation::AtLeast => !specified.is_subset(&code),
                 }
         };
-        (0..self.code.rank().min(self.specified.rank())).find(differ)
+        (0..self.code.rank().min(self.specified.rank())).find(has_mismatch)
     }
 }
 
 /// Returns the directions (the loop variables) of the offsets in one dimension of a union.
 pub(super) fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
-    let mut found = BTreeSet::new();
+    let mut directions = BTreeSet::new();
     for scheme in union.schemes() {
         let Some(Component::Within(set)) = scheme.components.get(dimension) else { continue };
-        found.extend(set.ranges().iter().filter_map(|&(first, _)| DecodedIndex::decode(first).direction()));
+        directions.extend(set.ranges().iter().filter_map(|&(first, _)| DecodedIndex::decode(first).direction()));
     }
-    found
+    directions
 }
 
 /// Returns the set of all index vectors that the given array reads access.
@@ -129,13 +130,13 @@ fn holds_any_fixed(component: &Component<IntegerSet>) -> bool {
 
 /// Widens every fixed index in the given dimensions to all fixed indices.
 fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<IntegerSet> {
-    let alike = |(dimension, component): (usize, &Component<IntegerSet>)| match component {
+    let widen = |(dimension, component): (usize, &Component<IntegerSet>)| match component {
         Component::Within(set) if dimensions[dimension] && has_fixed(component) => {
             Component::Within(set.union(&any_fixed()))
         }
-        other => other.clone(),
+        unchanged_component => unchanged_component.clone(),
     };
-    let scheme = |scheme: &IndexScheme| IndexScheme::new(scheme.components.iter().enumerate().map(alike).collect());
+    let scheme = |scheme: &IndexScheme| IndexScheme::new(scheme.components.iter().enumerate().map(widen).collect());
     Unf::new(union.rank(), union.schemes().iter().map(scheme))
 }
 

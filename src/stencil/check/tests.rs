@@ -34,8 +34,9 @@ fn checked(comments: &str, answer: Answer) -> Checked {
     let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
     let specifications = attach::specifications(tree, resolved, modules);
-    let wanted: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();
-    let computations = computations::computations(tree, resolved, false, &wanted, &computations::NoLibrary);
+    let specified_statements: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();
+    let computations =
+        computations::computations(tree, resolved, false, &specified_statements, &computations::NoLibrary);
     let inference = Inference::default();
     let scopes = RegionScopes { tree, resolved, modules, regions: &specifications.regions };
     let input = CheckInput {
@@ -67,14 +68,14 @@ fn an_undecided_check_does_not_pass() {
     assert_eq!((codes(&result), result.specifications, result.holding), (vec!["S016"], 1, 0));
     assert!(result.broken.contains(&rules::UNDECIDED) && result.findings[0].fix.is_none());
     // A missing `readOnce` is reported only for a region that conforms.
-    let without = RIGHT.replace("readOnce, ", "");
-    assert_eq!(codes(&checked(&without, Answer::Unknown("limit".to_owned()))), ["S016"]);
+    let without_read_once = RIGHT.replace("readOnce, ", "");
+    assert_eq!(codes(&checked(&without_read_once, Answer::Unknown("limit".to_owned()))), ["S016"]);
 }
 
 #[test]
 fn it_is_the_solver_who_decides() {
-    let wrong = RIGHT.replace("backward", "forward");
-    let result = checked(&wrong, Answer::Empty);
+    let wrong_specification = RIGHT.replace("backward", "forward");
+    let result = checked(&wrong_specification, Answer::Empty);
     assert_eq!((codes(&result), result.holding), (vec![], 1));
     let result = checked(RIGHT, Answer::Witness(vec![5]));
     assert_eq!((codes(&result), result.holding), (vec!["S010"], 0));

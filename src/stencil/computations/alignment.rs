@@ -66,7 +66,7 @@ impl Reader<'_, '_> {
         let argument = |keyword: &str| function.argument(keyword, list, &context.tree.names);
         // The argument in the position of DIM may be the mask instead.
         let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.constant(dim));
-        let of_array = match function.shape {
+        let array_alignments = match function.shape {
             ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => {
                 return self.arguments(list, alignments);
             }
@@ -74,11 +74,11 @@ impl Reader<'_, '_> {
                 return self.arguments(list, alignments);
             }
             ResultShape::Shifted => {
-                let by = argument("shift").and_then(|shift| context.constant(shift));
-                shifted(alignments, dimension().unwrap_or(Some(1)), by)
+                let shift_amount = argument("shift").and_then(|shift| context.constant(shift));
+                shifted(alignments, dimension().unwrap_or(Some(1)), shift_amount)
             }
             ResultShape::Transposed => match alignments {
-                Alignments::Each(each) => Alignments::Each(each.iter().rev().cloned().collect()),
+                Alignments::Each(dimensions) => Alignments::Each(dimensions.iter().rev().cloned().collect()),
                 Alignments::All(alignment) => Alignments::All(alignment.clone()),
             },
             ResultShape::Spread => spread_source(alignments, dimension().flatten()),
@@ -95,12 +95,12 @@ impl Reader<'_, '_> {
             | ResultShape::Unknown => Alignments::unclear(),
         };
         let moves = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
-        let others = if moves { Alignments::unclear() } else { of_array.clone() };
+        let other_alignments = if moves { Alignments::unclear() } else { array_alignments.clone() };
         let array = function.arguments.first().and_then(|first| argument(first.name));
         for item in list.items.iter() {
             let Some(argument) = item.expression() else { continue };
             let is_array = array.is_some_and(|array| std::ptr::eq(array, argument));
-            self.expression(argument, if is_array { &of_array } else { &others });
+            self.expression(argument, if is_array { &array_alignments } else { &other_alignments });
         }
     }
 
@@ -109,12 +109,12 @@ impl Reader<'_, '_> {
     fn factors(&mut self, factors: [Option<&Expression>; 2], alignments: &Alignments) {
         let context = self.context();
         let ranks = factors.map(|factor| context.resolved.rank(context.tree, context.statement, factor?));
-        let of_result = |dimension: usize, rank: usize| vec![alignments.dimension(dimension, rank)];
-        let none = Vec::new;
+        let result_alignment = |dimension: usize, rank: usize| vec![alignments.dimension(dimension, rank)];
+        let no_alignments = Vec::new;
         let (rows, columns) = match ranks {
-            [Some(2), Some(2)] => (of_result(0, 2), of_result(1, 2)),
-            [Some(2), Some(1)] => (of_result(0, 1), none()),
-            [Some(1), Some(2)] => (none(), of_result(0, 1)),
+            [Some(2), Some(2)] => (result_alignment(0, 2), result_alignment(1, 2)),
+            [Some(2), Some(1)] => (result_alignment(0, 1), no_alignments()),
+            [Some(1), Some(2)] => (no_alignments(), result_alignment(0, 1)),
             _ => {
                 let unclear = Alignments::unclear();
                 return factors.into_iter().flatten().for_each(|factor| self.expression(factor, &unclear));
@@ -122,11 +122,11 @@ impl Reader<'_, '_> {
         };
         let first = rows.into_iter().chain([Alignment::Reduced]).collect();
         let second = [Alignment::Reduced].into_iter().chain(columns).collect();
-        for (factor, each) in factors.into_iter().flatten().zip([first, second]) {
+        for (factor, dimensions) in factors.into_iter().flatten().zip([first, second]) {
             let before = self.found.len();
-            self.expression(factor, &Alignments::Each(each));
-            let of_factor = self.found[before..].iter_mut().filter(|read| read.span == factor.span);
-            of_factor.for_each(|read| read.is_factor = true);
+            self.expression(factor, &Alignments::Each(dimensions));
+            let factor_reads = self.found[before..].iter_mut().filter(|read| read.span == factor.span);
+            factor_reads.for_each(|read| read.is_factor = true);
         }
     }
 
@@ -165,37 +165,37 @@ pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Ali
 }
 
 /// Returns the alignments of the array argument of a shift such as `cshift(a, by, dimension)`.
-fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> Alignments {
-    let along = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
-    let (Some(along), Alignments::Each(each)) = (along, alignments) else {
+fn shifted(alignments: &Alignments, dimension: Option<i64>, amount: Option<i64>) -> Alignments {
+    let axis = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
+    let (Some(axis), Alignments::Each(dimensions)) = (axis, alignments) else {
         return match alignments {
             // The whole array is read anyway.
             Alignments::All(Alignment::Reduced) => alignments.clone(),
             Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
         };
     };
-    let mut each = each.clone();
-    if let Some(Alignment::Aligned { shift, .. }) = each.get_mut(along) {
-        *shift = match (&*shift, by) {
-            (Ok(before), Some(by)) => before.checked_add(by).ok_or(Reason::NonNeighbourIndex),
+    let mut dimensions = dimensions.clone();
+    if let Some(Alignment::Aligned { shift, .. }) = dimensions.get_mut(axis) {
+        *shift = match (&*shift, amount) {
+            (Ok(before), Some(amount)) => before.checked_add(amount).ok_or(Reason::NonNeighbourIndex),
             (Err(reason), _) => Err(*reason),
             (Ok(_), None) => Err(Reason::SymbolicOffset),
         };
     }
-    Alignments::Each(each)
+    Alignments::Each(dimensions)
 }
 
 /// Returns the alignments of the array argument of a reduction such as SUM, over one dimension or over the whole array.
 fn reduced(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignments {
     match (dimension, alignments) {
         (None, _) | (_, Alignments::All(Alignment::Reduced)) => Alignments::All(Alignment::Reduced),
-        (Some(along), Alignments::Each(each)) => {
-            let along = along.and_then(|along| usize::try_from(along.checked_sub(1)?).ok());
-            match along.filter(|&along| along <= each.len()) {
-                Some(along) => {
-                    let mut each = each.clone();
-                    each.insert(along, Alignment::Reduced);
-                    Alignments::Each(each)
+        (Some(axis), Alignments::Each(dimensions)) => {
+            let axis = axis.and_then(|axis| usize::try_from(axis.checked_sub(1)?).ok());
+            match axis.filter(|&axis| axis <= dimensions.len()) {
+                Some(axis) => {
+                    let mut dimensions = dimensions.clone();
+                    dimensions.insert(axis, Alignment::Reduced);
+                    Alignments::Each(dimensions)
                 }
                 None => Alignments::unclear(),
             }
@@ -208,10 +208,10 @@ fn reduced(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignment
 fn spread_source(alignments: &Alignments, dimension: Option<i64>) -> Alignments {
     match (alignments, dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok())) {
         (Alignments::All(alignment), _) => Alignments::All(alignment.clone()),
-        (Alignments::Each(each), Some(along)) if along < each.len() => {
-            let mut each = each.clone();
-            each.remove(along);
-            Alignments::Each(each)
+        (Alignments::Each(dimensions), Some(axis)) if axis < dimensions.len() => {
+            let mut dimensions = dimensions.clone();
+            dimensions.remove(axis);
+            Alignments::Each(dimensions)
         }
         _ => Alignments::unclear(),
     }

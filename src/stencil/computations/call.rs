@@ -56,7 +56,7 @@ impl Reader<'_, '_> {
         let Some(bound) = context.resolved.binding_of(context.tree, context.statement, reference) else { return false };
         let Some(list) = reference.parts.last().and_then(|part| part.lists.first()) else { return false };
         let functions = self.unit.functions;
-        let summary = functions.procedures.location_of_bound(&bound).and_then(|at| functions.reads_at(at));
+        let summary = functions.procedures.location_of_bound(&bound).and_then(|location| functions.reads_at(location));
         if alignments.are_scalar()
             && let Some(summary) = summary
             && self.is_closed(&summary)
@@ -70,11 +70,11 @@ impl Reader<'_, '_> {
         // An elemental function is referenced once for each element.
         let interface = || context.resolved.interface_of_bound(&bound);
         let is_aligned = alignments.are_scalar() || interface().is_some_and(|interface| interface.is_elemental);
-        let inside = if is_aligned { alignments.clone() } else { Alignments::unclear() };
+        let argument_alignments = if is_aligned { alignments.clone() } else { Alignments::unclear() };
         if *bound.passed != PassedObject::Nowhere {
-            self.argument(&object_argument(&bound.object, span).value, &inside);
+            self.argument(&object_argument(&bound.object, span).value, &argument_alignments);
         }
-        self.passed(None, list, &inside);
+        self.passed(None, list, &argument_alignments);
         self.note_nonlocal_reads(reference);
         true
     }
@@ -112,15 +112,15 @@ impl Reader<'_, '_> {
         let mut reader =
             Reader { unit: self.unit, evaluator, axes: Vec::new(), found: Vec::new(), depth: self.depth + 1 };
         reader.expression(value, &Alignments::scalar());
-        let found = reader.found;
-        self.take(found, span);
+        let reads = reader.found;
+        self.take(reads, span);
         true
     }
 
-    /// Adds the reads `found` inside a function, and attributes them to the function reference at `span`.
-    fn take(&mut self, found: Vec<ArrayReference>, span: Span) {
+    /// Adds the reads `reads` inside a function, and attributes them to the function reference at `span`.
+    fn take(&mut self, reads: Vec<ArrayReference>, span: Span) {
         let before = self.found.len();
-        self.found.extend(found);
+        self.found.extend(reads);
         self.rename(before, span);
     }
 
@@ -130,36 +130,36 @@ impl Reader<'_, '_> {
         let mut actuals: Vec<Option<&Expression>> = vec![None; summary.dummies.len()];
         for (position, item) in list.items.iter().enumerate() {
             let dummies = summary.dummies.iter().map(|dummy| dummy.name.as_str());
-            let at = item.dummy(position, dummies, &context.tree.names);
+            let dummy_position = item.dummy(position, dummies, &context.tree.names);
             // For an array, or a structure with arrays, the summary lists the reads.
-            let is_array = at.is_some_and(|at| {
-                let is_array = summary.dummies.get(at).is_some_and(|dummy| !dummy.lower_bounds.is_empty());
-                is_array || summary.reads_dummy(at)
+            let is_array = dummy_position.is_some_and(|index| {
+                let is_array = summary.dummies.get(index).is_some_and(|dummy| !dummy.lower_bounds.is_empty());
+                is_array || summary.reads_dummy(index)
             });
-            if let Some(slot) = at.and_then(|at| actuals.get_mut(at)) {
+            if let Some(slot) = dummy_position.and_then(|index| actuals.get_mut(index)) {
                 *slot = item.expression();
             }
-            if at.is_none_or(|at| summary.uses_dummy(at)) {
+            if dummy_position.is_none_or(|index| summary.uses_dummy(index)) {
                 self.actual(item, is_array);
             }
         }
         let scalars: Vec<Option<Vec<Index>>> =
             actuals.iter().map(|actual| actual.map(|actual| self.evaluator.evaluate(actual))).collect();
-        let mut found = Vec::new();
+        let mut reads = Vec::new();
         for read in &summary.reads {
             let values = |subscript: &FunctionSubscript| {
                 kind_of(subscript, &scalars).unwrap_or_else(|form| {
                     // Every reference to the function reads the same elements.
-                    let inside = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
+                    let dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
                     SubscriptKind::Index(vec![Index::opaque(
                         OpaqueKey::InFunction(name.to_owned(), form.clone()),
-                        inside,
+                        dependencies,
                     )])
                 })
             };
-            found.extend(self.read_of(summary, read, &actuals, span, &values));
+            reads.extend(self.read_of(summary, read, &actuals, span, &values));
         }
-        self.take(found, span);
+        self.take(reads, span);
     }
 
     /// Returns whether a function's reads can be expressed in the calling unit. The function's non-local names must
@@ -167,11 +167,11 @@ impl Reader<'_, '_> {
     pub(super) fn is_closed(&self, summary: &FunctionReads) -> bool {
         let context = self.evaluator.context;
         let symbol_of = |name: &String| context.resolved.symbol_at(context.statement, context.tree.names.get(name)?);
-        let is_same = |read: &FunctionRead| match read.base {
+        let is_visible = |read: &FunctionRead| match read.base {
             FunctionArray::Dummy(_) => true,
             FunctionArray::Variable(symbol) => self.seen_as(symbol).is_some(),
         };
-        summary.reads.iter().all(is_same)
+        summary.reads.iter().all(is_visible)
             && !summary.scalars.iter().filter_map(symbol_of).any(|symbol| self.values().changes_in_unit(symbol))
     }
 
@@ -179,17 +179,20 @@ impl Reader<'_, '_> {
     /// the caller and the function see the variable under the same name.
     fn seen_as(&self, symbol: SymbolId) -> Option<SymbolId> {
         let context = self.evaluator.context;
-        let of = context.resolved.symbol(symbol);
-        let here = context.resolved.symbol_at(context.statement, of.name)?;
-        if here == symbol {
-            return Some(here);
+        let variable = context.resolved.symbol(symbol);
+        let caller_symbol = context.resolved.symbol_at(context.statement, variable.name)?;
+        if caller_symbol == symbol {
+            return Some(caller_symbol);
         }
-        let ScopeKind::Unit(owner) = context.resolved.scope_kind(of.scope) else { return None };
+        let ScopeKind::Unit(owner) = context.resolved.scope_kind(variable.scope) else { return None };
         let module = context.tree.module_name(owner)?;
-        let origin =
-            context.resolved.symbol(here).use_associated.then(|| context.resolved.origin(context.tree, here))??;
+        let origin = context
+            .resolved
+            .symbol(caller_symbol)
+            .use_associated
+            .then(|| context.resolved.origin(context.tree, caller_symbol))??;
         let text = |name| context.tree.names.text(name);
-        (origin.module == text(module) && origin.name == text(of.name)).then_some(here)
+        (origin.module == text(module) && origin.name == text(variable.name)).then_some(caller_symbol)
     }
 
     /// Collects the reads of an actual argument. If the argument is passed as an array, only the reads in its
@@ -229,7 +232,7 @@ impl Reader<'_, '_> {
             // A component that this file never names cannot be one of the described arrays.
             components.push(context.tree.names.get(component)?);
         }
-        let plain = |at: usize| Subscript::new(values(&read.subscripts[at]), span);
+        let subscript_at = |dimension: usize| Subscript::new(values(&read.subscripts[dimension]), span);
         let array = |array, spelling, subscripts| ArrayReference {
             array,
             spelling,
@@ -247,7 +250,7 @@ impl Reader<'_, '_> {
             FunctionArray::Variable(symbol) => {
                 let symbol = self.seen_as(*symbol)?;
                 let name = context.tree.names.text(context.resolved.symbol(symbol).name);
-                let subscripts = (0..read.subscripts.len()).map(plain).collect();
+                let subscripts = (0..read.subscripts.len()).map(subscript_at).collect();
                 return Some(array(ArrayKey { symbol, components }, format!("{name}{after}"), subscripts));
             }
         };
@@ -261,9 +264,9 @@ impl Reader<'_, '_> {
         key.components.extend(components);
         let text = format!("{}{after}", spelling(context, &reference.parts));
         let dummy = summary.dummies.get(dummy)?;
-        let of_dummy = self.of_actual(reference, dummy, &read.subscripts, span, values);
-        let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(plain);
-        let subscripts: Vec<Subscript> = of_dummy.into_iter().chain(after_dummy).collect();
+        let actual_subscripts = self.of_actual(reference, dummy, &read.subscripts, span, values);
+        let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(subscript_at);
+        let subscripts: Vec<Subscript> = actual_subscripts.into_iter().chain(after_dummy).collect();
         // A component of a structure that is not an array element is a scalar.
         (!subscripts.is_empty()).then(|| array(key, text, subscripts))
     }
@@ -283,20 +286,24 @@ impl Reader<'_, '_> {
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let bounds = &dummy.lower_bounds;
         // With another rank or layout, or with sequence association, the correspondence of elements is not modelled.
-        let fits = rank == bounds.len() && self.is_laid_out(reference, dummy);
+        let has_same_layout = rank == bounds.len() && self.is_laid_out(reference, dummy);
         let mut sections = bounds.iter().zip(read.iter().map(Some).chain(std::iter::repeat(None)));
         let kinds = dimensions.into_iter().filter_map(|dimension| {
-            let of_dummy = if dimension.is_section() { sections.next() } else { None };
-            Some(match (dimension.kind, of_dummy) {
+            let dummy_dimension = if dimension.is_section() { sections.next() } else { None };
+            Some(match (dimension.kind, dummy_dimension) {
                 (DimensionKind::Unknown(_), _) => return None,
                 (DimensionKind::Vector(_), _) => SubscriptKind::Unaligned(Reason::IndirectIndex),
-                (DimensionKind::Index(index), _) if fits => SubscriptKind::Index(self.evaluator.evaluate(index)),
+                (DimensionKind::Index(index), _) if has_same_layout => {
+                    SubscriptKind::Index(self.evaluator.evaluate(index))
+                }
                 (DimensionKind::Section(start, _), Some((bound, Some(subscript))))
-                    if fits && start.stride.is_none() =>
+                    if has_same_layout && start.stride.is_none() =>
                 {
                     moved(values(subscript), *bound, &start, dummy.is_deferred)
                 }
-                (DimensionKind::Section(..), Some(_)) if fits => SubscriptKind::Other(Reason::StridedSection),
+                (DimensionKind::Section(..), Some(_)) if has_same_layout => {
+                    SubscriptKind::Other(Reason::StridedSection)
+                }
                 _ => SubscriptKind::Unaligned(Reason::ProcedureInFlow),
             })
         });
@@ -306,12 +313,12 @@ impl Reader<'_, '_> {
     /// Returns whether an actual argument has the leading extents that the dummy array declares, so that their
     /// subscripts correspond.
     fn is_laid_out(&self, reference: &Reference, dummy: &FunctionDummy) -> bool {
-        let Some(wanted) = &dummy.leading_extents else { return true };
+        let Some(dummy_extents) = &dummy.leading_extents else { return true };
         let context = self.evaluator.context;
         let shapes = context.resolved.shapes(context.tree, context.statement, reference);
-        let is_whole = reference.parts.iter().all(|part| part.lists.is_empty());
+        let is_whole_array = reference.parts.iter().all(|part| part.lists.is_empty());
         let extents = shapes.into_iter().flatten().next_back().map(leading_extents);
-        is_whole && wanted.iter().all(Option::is_some) && extents.as_ref() == Some(wanted)
+        is_whole_array && dummy_extents.iter().all(Option::is_some) && extents.as_ref() == Some(dummy_extents)
     }
 }
 
@@ -325,11 +332,11 @@ fn kind_of<'s>(
         FunctionSubscript::Fixed(form) => Err(form),
         FunctionSubscript::Unclear(reason) => Ok(SubscriptKind::Unaligned(*reason)),
         FunctionSubscript::Values { values, are_all_read } => {
-            let all: Option<Vec<Vec<Index>>> = values.iter().map(|value| bound(value, scalars)).collect();
-            Ok(match (all, are_all_read) {
+            let indices: Option<Vec<Vec<Index>>> = values.iter().map(|value| bound(value, scalars)).collect();
+            Ok(match (indices, are_all_read) {
                 (None, _) => SubscriptKind::Other(Reason::NonNeighbourIndex),
-                (Some(all), true) => SubscriptKind::Window(all.into_iter().flatten().collect()),
-                (Some(all), false) => SubscriptKind::Index(all.into_iter().flatten().collect()),
+                (Some(indices), true) => SubscriptKind::Window(indices.into_iter().flatten().collect()),
+                (Some(indices), false) => SubscriptKind::Index(indices.into_iter().flatten().collect()),
             })
         }
     }
@@ -357,11 +364,14 @@ fn moved(kind: SubscriptKind, lower: Option<i64>, start: &Start, is_deferred: bo
         _ => None,
     };
     let Some(shift) = shift else { return SubscriptKind::Unaligned(Reason::SymbolicOffset) };
-    let all = |values: Vec<Index>| values.iter().map(|value| value.plus(&shift, 1)).collect::<Option<Vec<Index>>>();
-    let moved = match kind {
-        SubscriptKind::Index(values) => all(values).map(SubscriptKind::Index),
-        SubscriptKind::Window(values) => all(values).map(SubscriptKind::Window),
-        other @ (SubscriptKind::Aligned { .. } | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_)) => Some(other),
+    let shift_all =
+        |values: Vec<Index>| values.iter().map(|value| value.plus(&shift, 1)).collect::<Option<Vec<Index>>>();
+    let shifted_kind = match kind {
+        SubscriptKind::Index(values) => shift_all(values).map(SubscriptKind::Index),
+        SubscriptKind::Window(values) => shift_all(values).map(SubscriptKind::Window),
+        unchanged_kind @ (SubscriptKind::Aligned { .. } | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_)) => {
+            Some(unchanged_kind)
+        }
     };
-    moved.unwrap_or(SubscriptKind::Other(Reason::NonNeighbourIndex))
+    shifted_kind.unwrap_or(SubscriptKind::Other(Reason::NonNeighbourIndex))
 }

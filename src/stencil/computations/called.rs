@@ -35,35 +35,39 @@ pub(super) struct CallReads {
 pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<SymbolId> {
     let ValueContext { tree, resolved, flow, .. } = unit.values;
     let statement = flow.statements[position];
-    let mut found = Vec::new();
+    let mut symbols = Vec::new();
     for reference in function_references(unit, position) {
         let [part] = reference.parts.as_slice() else { continue };
         let Some(function) = resolved.symbol_at(statement, part.name.name) else { continue };
         let interface = resolved.symbol(function).kind.interface();
-        for (at, item) in reference.arguments().enumerate() {
-            let Some(ExpressionKind::Reference(argument)) = item.expression().map(|it| &it.kind) else { continue };
+        for (index, item) in reference.arguments().enumerate() {
+            let Some(ExpressionKind::Reference(argument)) = item.expression().map(|expression| &expression.kind) else {
+                continue;
+            };
             let Some((symbol, _)) = scalar_of(tree, resolved, statement, argument) else { continue };
-            let defines = match interface.and_then(|it| it.dummy_for(item, at, &tree.names)?.properties.intent) {
+            let defines = match interface
+                .and_then(|interface| interface.dummy_for(item, index, &tree.names)?.properties.intent)
+            {
                 Some(intent) => intent != Intent::In,
                 None => unit.has_no_source(symbol) && unit.functions.reads_of(function).is_none(),
             };
-            found.extend(defines.then_some(symbol));
+            symbols.extend(defines.then_some(symbol));
         }
     }
-    found.sort_unstable();
-    found
+    symbols.sort_unstable();
+    symbols
 }
 
 /// Returns the references to user-defined functions in the statement at a position.
 fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Vec<&'t Reference> {
     let ExpressionContext { tree, resolved, statement } = unit.values.expression_context(position);
-    let mut found = Vec::new();
+    let mut references = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
         if resolved.classify(tree, statement, reference).last() == Some(&PartClass::Function) {
-            found.push(reference);
+            references.push(reference);
         }
     });
-    found
+    references
 }
 
 /// Returns the array reads that the procedures called by a statement may make through their arguments. The procedures
@@ -145,7 +149,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
                 call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
             }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
-            let summary = functions.procedures.location_of_bound(&bound).and_then(|at| functions.subroutine_at(at));
+            let summary =
+                functions.procedures.location_of_bound(&bound).and_then(|location| functions.subroutine_at(location));
             let dummies = summary.as_ref().map_or(&[][..], |summary| &summary.dummies);
             match with_object(&bound, &call.list, dummies, span).filter(|_| unit.may_inline()) {
                 Some(list) => (call.summary, call.list) = (summary, Cow::Owned(list)),
@@ -172,25 +177,25 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown.
     pub(super) fn known(&self, variable: VariableId) -> Option<CallReads> {
         let summary = self.summary.as_deref()?;
-        let mut known = CallReads::default();
+        let mut call_reads = CallReads::default();
         let mut is_argument = false;
         for (position, item) in self.list.items.iter().enumerate() {
             if item.expression().and_then(|argument| self.variable(argument)) != Some(variable) {
                 continue;
             }
             is_argument = true;
-            let given = summary.given.get(self.dummy(summary, position, item)?)?;
-            match given {
+            let output = summary.given.get(self.dummy(summary, position, item)?)?;
+            match output {
                 OutputArgument::Nothing => {}
                 OutputArgument::Value(reads) => {
-                    known.reads.extend(self.reads(reads)?);
-                    known.taken.extend(self.taken(summary, reads));
+                    call_reads.reads.extend(self.reads(reads)?);
+                    call_reads.taken.extend(self.taken(summary, reads));
                 }
                 OutputArgument::Unknown => return None,
             }
         }
         // The variable may be a part of an argument, or contain one.
-        is_argument.then_some(known)
+        is_argument.then_some(call_reads)
     }
 
     /// Returns the index of the dummy argument that corresponds to the actual argument `item` at `position`.
@@ -225,8 +230,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             (is_part && !dummy.lower_bounds.is_empty()).then_some(key)
         });
         for array in arrays.collect::<Vec<_>>() {
-            let of_array = reader.found.iter_mut().filter(|read| read.array == array);
-            of_array.for_each(|read| read.is_passed_to_unknown = true);
+            let array_reads = reader.found.iter_mut().filter(|read| read.array == array);
+            array_reads.for_each(|read| read.is_passed_to_unknown = true);
         }
         Some(reader.found)
     }
@@ -234,16 +239,16 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns the caller's scalar variables that occur in the actual arguments on which one result of the callee
     /// depends.
     fn taken(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
-        let mut found = Vec::new();
+        let mut variables = Vec::new();
         for (position, item) in self.list.items.iter().enumerate() {
             let Some(dummy) = self.dummy(summary, position, item) else { continue };
             if result.uses_dummy(dummy)
                 && let Some(argument) = item.expression()
             {
-                walk_subexpressions(argument, &mut |inner| found.extend(self.variable(inner)));
+                walk_subexpressions(argument, &mut |inner| variables.extend(self.variable(inner)));
             }
         }
-        found
+        variables
     }
 
     /// Records in `reader` every array element that the callee may read through its arguments.

@@ -67,7 +67,7 @@ impl ArrayAccess {
         relation: RelativeReads,
         classified: Vec<ClassifiedRead>,
     ) -> Self {
-        let RelativeReads { kind, reads, read_once, usual, constant_names } = relation;
+        let RelativeReads { kind, reads, read_once, usual: default_axes, constant_names } = relation;
         let border = classified.iter().find_map(|read| read.border);
         ArrayAccess {
             array,
@@ -75,7 +75,7 @@ impl ArrayAccess {
             kind,
             reads,
             read_once,
-            usual,
+            usual: default_axes,
             is_partial: false,
             constant_names,
             border,

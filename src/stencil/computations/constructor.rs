@@ -29,11 +29,11 @@ impl Reader<'_, '_> {
     pub(super) fn constructor(&mut self, values: &[Expression], alignments: &Alignments) {
         let Alignment::Aligned { axis, shift: Ok(shift) } = alignments.dimension(0, 1) else {
             // The positions of the elements are not modelled.
-            let inside = match alignments {
+            let item_alignments = match alignments {
                 Alignments::All(Alignment::Reduced) => Alignments::All(Alignment::Reduced),
                 Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
             };
-            return values.iter().for_each(|value| self.expression(value, &inside));
+            return values.iter().for_each(|value| self.expression(value, &item_alignments));
         };
         let mut position = Some(Index::constant(0));
         for value in values {
@@ -43,10 +43,10 @@ impl Reader<'_, '_> {
 
     /// Collects the reads of one item of an array constructor. `position` is the position of the item's first element,
     /// if known. Returns the position after the item.
-    fn constructor_value(&mut self, value: &Expression, along: Along, position: Option<Index>) -> Option<Index> {
+    fn constructor_value(&mut self, value: &Expression, placement: Along, position: Option<Index>) -> Option<Index> {
         let context = self.context();
         if let ExpressionKind::ImpliedDo(implied) = &value.kind {
-            self.implied_along(implied, along, position.as_ref());
+            self.implied_along(implied, placement, position.as_ref());
             let bounds = [&implied.lower, &implied.upper].into_iter().chain(&implied.step);
             bounds.for_each(|bound| self.expression(bound, &Alignments::scalar()));
             return position?.plus(&self.length_of_implied(implied)?, 1);
@@ -58,8 +58,8 @@ impl Reader<'_, '_> {
         match context.resolved.rank(context.tree, context.statement, value) {
             Some(1) => {
                 let before = position.as_ref().and_then(|position| position.form.as_constant());
-                let shift = before.and_then(|before| along.shift.checked_sub(before)).ok_or(Reason::SymbolicOffset);
-                let aligned = Alignment::Aligned { axis: along.axis, shift };
+                let shift = before.and_then(|before| placement.shift.checked_sub(before)).ok_or(Reason::SymbolicOffset);
+                let aligned = Alignment::Aligned { axis: placement.axis, shift };
                 self.expression(value, &Alignments::Each(vec![aligned]));
                 position?.plus(&self.length_of_section(value)?, 1)
             }
@@ -72,24 +72,24 @@ impl Reader<'_, '_> {
 
     /// Collects the reads of an implied DO in an array constructor whose elements correspond to a section on the left
     /// side.
-    fn implied_along(&mut self, implied: &ImpliedDo, along: Along, position: Option<&Index>) {
+    fn implied_along(&mut self, implied: &ImpliedDo, placement: Along, position: Option<&Index>) {
         let context = self.context();
         let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) else { return };
         let symbol = canonical(context.resolved, symbol);
-        let counted = match implied.items.as_slice() {
+        let counter_value = match implied.items.as_slice() {
             [item] if self.context().is_scalar(item) => {
-                position.and_then(|position| self.counted_along(implied, along, position, symbol))
+                position.and_then(|position| self.counted_along(implied, placement, position, symbol))
             }
             _ => None,
         };
         // An unknown index still varies with the left side.
         let unknown = || {
-            axis_index(along.axis, symbol)
+            axis_index(placement.axis, symbol)
                 .plus(&Index::opaque(OpaqueKey::UnknownShift, OpaqueDependencies::default()), 1)
         };
-        let Some(counted) = counted.or_else(unknown) else { return };
+        let Some(counter_value) = counter_value.or_else(unknown) else { return };
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
-        bindings.insert(symbol, vec![counted]);
+        bindings.insert(symbol, vec![counter_value]);
         let evaluator = Evaluator { bindings: Some(&bindings), ..self.evaluator };
         let mut reader =
             Reader { unit: self.unit, evaluator, axes: self.axes.clone(), found: Vec::new(), depth: self.depth };
@@ -97,25 +97,35 @@ impl Reader<'_, '_> {
             let is_scalar = reader.context().is_scalar(item);
             reader.expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unclear() });
         }
-        let mut found = reader.found;
-        for subscript in found.iter_mut().flat_map(|read| &mut read.subscripts) {
-            self.align(subscript, along.axis, symbol);
+        let mut reads = reader.found;
+        for subscript in reads.iter_mut().flat_map(|read| &mut read.subscripts) {
+            self.align(subscript, placement.axis, symbol);
         }
-        self.found.extend(found);
+        self.found.extend(reads);
     }
 
     /// Expresses the variable of an implied DO in terms of the index of the assigned element. `position` is the
     /// position of the implied DO's first element in the array constructor.
-    fn counted_along(&self, implied: &ImpliedDo, along: Along, position: &Index, symbol: SymbolId) -> Option<Index> {
-        let left = self.axes.get(along.axis)?;
+    fn counted_along(
+        &self,
+        implied: &ImpliedDo,
+        placement: Along,
+        position: &Index,
+        symbol: SymbolId,
+    ) -> Option<Index> {
+        let left = self.axes.get(placement.axis)?;
         let step = self.step_along(implied, left)?;
         let first = match left {
             Start { is_whole: true, is_open: true, .. } => Index::constant(1),
             Start { lower, .. } => single(lower.as_ref()?)?,
         };
-        let moved = Index::constant(along.shift.checked_mul(step)?);
+        let displacement = Index::constant(placement.shift.checked_mul(step)?);
         let begin = single(&self.evaluator.evaluate(&implied.lower))?;
-        begin.plus(position, -step)?.plus(&moved, 1)?.plus(&first, -1)?.plus(&axis_index(along.axis, symbol), 1)
+        begin
+            .plus(position, -step)?
+            .plus(&displacement, 1)?
+            .plus(&first, -1)?
+            .plus(&axis_index(placement.axis, symbol), 1)
     }
 
     /// Returns the step of an implied DO if it is a constant equal to the stride of the section on the left side.
@@ -209,7 +219,7 @@ fn axis_index(axis: usize, symbol: SymbolId) -> Index {
 
 fn single(values: &[Index]) -> Option<Index> {
     match values {
-        [one] => Some(one.clone()),
+        [value] => Some(value.clone()),
         _ => None,
     }
 }

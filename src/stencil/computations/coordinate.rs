@@ -93,8 +93,8 @@ pub struct LeftSide {
 impl LeftSide {
     /// Returns the subscripts that have no DO variable and can be origins, each with its dimension (from 0).
     pub fn bases(&self) -> impl Iterator<Item = (usize, &BasedIndex)> {
-        let subscripts = self.written.iter().flat_map(|written| &written.subscripts);
-        subscripts.enumerate().filter_map(|(dimension, one)| Some((dimension, one.based.as_ref()?)))
+        let subscripts = self.written.iter().flat_map(|target| &target.subscripts);
+        subscripts.enumerate().filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)))
     }
 
     /// Returns the offset of `axis` on the left side, such as 1 for `i` in `b(i+1)`. Returns 0 if the left side does
@@ -173,7 +173,7 @@ impl WrittenSubscript {
         let values: &[Index] = if let SubscriptKind::Index(values) = &subscript.kind { values } else { &[] };
         let form = match values {
             _ if values.iter().all(|value| value.inside.runs_over) => WrittenForm::Several,
-            [one] if !one.derivation.is_computed && !one.inside.indirect => WrittenForm::Direct,
+            [value] if !value.derivation.is_computed && !value.inside.indirect => WrittenForm::Direct,
             _ => WrittenForm::Computed,
         };
         WrittenSubscript {
@@ -203,11 +203,11 @@ pub(super) fn classify(
     root: FlowPosition,
     contributions: &[&Contribution],
 ) -> Result<Vec<ClassifiedRead>, (Reason, Span)> {
-    let mut found = Vec::with_capacity(contributions.len());
+    let mut reads = Vec::with_capacity(contributions.len());
     for contribution in contributions {
-        classify_one(values, root, contribution, &mut found)?;
+        classify_one(values, root, contribution, &mut reads)?;
     }
-    Ok(found)
+    Ok(reads)
 }
 
 /// Like [`classify`], but leaves the subscripts that cannot be classified unconstrained, if they are all in one
@@ -217,16 +217,16 @@ pub(super) fn classify_partly(
     root: FlowPosition,
     contributions: &[&Contribution],
 ) -> Option<Vec<ClassifiedRead>> {
-    let mut found = Vec::with_capacity(contributions.len());
+    let mut reads = Vec::with_capacity(contributions.len());
     let mut open = BTreeSet::new();
     for contribution in contributions {
         let mut leave_open = |dimension: usize| {
             open.insert(dimension);
             Some(any_index(&contribution.read.subscripts[dimension]))
         };
-        classify_with(values, root, contribution, &mut found, &mut leave_open).ok()?;
+        classify_with(values, root, contribution, &mut reads, &mut leave_open).ok()?;
     }
-    (open.len() == 1).then_some(found)
+    (open.len() == 1).then_some(reads)
 }
 
 /// Classifies the reads of one reference, and appends them to the list.
@@ -234,9 +234,9 @@ pub(super) fn classify_one(
     values: &ValueContext<'_>,
     root: FlowPosition,
     contribution: &Contribution,
-    found: &mut Vec<ClassifiedRead>,
+    reads: &mut Vec<ClassifiedRead>,
 ) -> Result<(), (Reason, Span)> {
-    classify_with(values, root, contribution, found, &mut |_| None)
+    classify_with(values, root, contribution, reads, &mut |_| None)
 }
 
 /// Like [`classify_one`], but `fallback` may supply the index of a dimension whose subscript cannot be classified.
@@ -244,13 +244,13 @@ pub(super) fn classify_with(
     values: &ValueContext<'_>,
     root: FlowPosition,
     contribution: &Contribution,
-    found: &mut Vec<ClassifiedRead>,
+    reads: &mut Vec<ClassifiedRead>,
     fallback: &mut dyn FnMut(usize) -> Option<AbsoluteIndex>,
 ) -> Result<(), (Reason, Span)> {
     let read = &contribution.read;
-    let mut is_plain = read.ordinal == 0;
+    let mut is_direct = read.ordinal == 0;
     let mut border = None;
-    let mut ways: Combinations = smallvec![SmallVec::new()];
+    let mut combinations: Combinations = smallvec![SmallVec::new()];
     let mut before: SmallVec<[Subscripted; 3]> = SmallVec::new();
     for (dimension, subscript) in read.subscripts.iter().enumerate() {
         let blame = |reason| (reason, subscript.span);
@@ -261,31 +261,34 @@ pub(super) fn classify_with(
             }
             possible => possible.map_err(blame)?,
         };
-        is_plain &= possible.is_plain;
+        is_direct &= possible.is_plain;
         border = border.or(possible.leaves_out.then_some(subscript.span));
-        together(&mut ways, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
+        together(&mut combinations, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
         before.push(possible);
     }
     let subscripts: Vec<WrittenSubscript> = read.subscripts.iter().map(WrittenSubscript::new).collect();
-    let mut known: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
-    for way in ways {
+    let mut distinct_coordinates: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
+    for combination in combinations {
         // Drop every combination that includes a boundary value.
-        let Some(coordinates) = way.into_iter().map(|(coordinate, _)| coordinate).collect::<Option<Vec<_>>>() else {
+        let Some(coordinates) = combination.into_iter().map(|(coordinate, _)| coordinate).collect::<Option<Vec<_>>>()
+        else {
             continue;
         };
-        if !known.contains(&coordinates) {
-            known.push(coordinates);
+        if !distinct_coordinates.contains(&coordinates) {
+            distinct_coordinates.push(coordinates);
         }
     }
     // There is usually one read, which then needs no copy.
-    for (subscripts, coordinates) in std::iter::repeat_n(subscripts, known.len()).zip(known) {
-        found.push(ClassifiedRead {
+    for (subscripts, coordinates) in
+        std::iter::repeat_n(subscripts, distinct_coordinates.len()).zip(distinct_coordinates)
+    {
+        reads.push(ClassifiedRead {
             coordinates,
             subscripts,
             span: read.span,
             ordinal: read.ordinal,
             statement: read.statement,
-            is_plain,
+            is_plain: is_direct,
             is_factor: read.is_factor,
             border,
         });
@@ -302,39 +305,43 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
         | SubscriptKind::Other(_)
         | SubscriptKind::Unaligned(_) => None,
     };
-    let by_place = || IndexSum::atom(IndexAtom::Opaque(OpaqueKey::Unclassified(subscript.span).into()));
-    AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
+    let span_atom = || IndexSum::atom(IndexAtom::Opaque(OpaqueKey::Unclassified(subscript.span).into()));
+    AbsoluteIndex { form: form.unwrap_or_else(span_atom), place: None }
 }
 
 /// Extends the combinations of subscript values by one dimension. Values that are assigned in the same basic block stay
 /// paired. Returns `None` if several dimensions have several values and their pairing is unknown.
-fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
+fn together(combinations: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
     if let [(coordinate, origin)] = possible.all.as_slice() {
         // A single value is combined with all values of the other subscripts.
-        ways.iter_mut().for_each(|way| way.push((coordinate.clone(), *origin)));
+        combinations.iter_mut().for_each(|combination| combination.push((coordinate.clone(), *origin)));
         return Some(());
     }
-    let origins = |of: &Subscripted| of.all.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
+    let origins = |subscript: &Subscripted| subscript.all.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
     let mut is_paired = Vec::with_capacity(before.len());
-    for other in before {
-        is_paired.push(match are_paired(&origins(other), &origins(possible)) {
-            _ if other.are_all_read || possible.are_all_read => false,
+    for earlier_subscript in before {
+        is_paired.push(match are_paired(&origins(earlier_subscript), &origins(possible)) {
+            _ if earlier_subscript.are_all_read || possible.are_all_read => false,
             Some(is_paired) => is_paired,
             // One of them has a single interior value, which occurs with each value of the other.
-            None if other.kept() <= 1 || possible.kept() <= 1 => false,
+            None if earlier_subscript.kept() <= 1 || possible.kept() <= 1 => false,
             None => return None,
         });
     }
-    for way in std::mem::take(ways) {
+    for combination in std::mem::take(combinations) {
         for (coordinate, origin) in &possible.all {
-            if is_paired.iter().zip(&way).all(|(&is_paired, (_, other))| !is_paired || other == origin) {
-                let mut extended = way.clone();
+            if is_paired
+                .iter()
+                .zip(&combination)
+                .all(|(&is_paired, (_, earlier_origin))| !is_paired || earlier_origin == origin)
+            {
+                let mut extended = combination.clone();
                 extended.push((coordinate.clone(), *origin));
-                ways.push(extended);
+                combinations.push(extended);
             }
         }
     }
-    (!limits::exceeds!(ways.len(), READS) && !ways.is_empty()).then_some(())
+    (!limits::exceeds!(combinations.len(), READS) && !combinations.is_empty()).then_some(())
 }
 
 /// Classifies the subscripts on the left side of a root assignment.
@@ -365,7 +372,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
             Some(WrittenReference { span: written_span(unit.values.tree, span, reference, target), subscripts });
     }
     for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
-        let all: Result<Vec<Coordinate>, Reason> = match &subscript.kind {
+        let possible_coordinates: Result<Vec<Coordinate>, Reason> = match &subscript.kind {
             // The sections of the left side define the axes.
             SubscriptKind::Aligned { axis, .. } => Ok(vec![Coordinate::Relative(Axis::Section(*axis), 0)]),
             SubscriptKind::Index(_)
@@ -374,19 +381,19 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
             | SubscriptKind::Unaligned(_) => coordinates(&unit.values, position, position, &[], subscript)
                 .map(|possible| possible.all.into_iter().filter_map(|(coordinate, _)| coordinate).collect()),
         };
-        left.subscripts.push(match all.as_deref() {
+        left.subscripts.push(match possible_coordinates.as_deref() {
             Ok([Coordinate::Relative(axis, _), ..]) => Some(*axis),
             _ => None,
         });
-        for coordinate in all.iter().flatten() {
+        for coordinate in possible_coordinates.iter().flatten() {
             let Coordinate::Relative(axis, offset) = *coordinate else { continue };
             left.kind = ComputationKind::Stencil;
-            let known = *left.axes.entry(axis).or_insert(offset);
-            if known != offset && left.problem.is_none() {
+            let first_offset = *left.axes.entry(axis).or_insert(offset);
+            if first_offset != offset && left.problem.is_none() {
                 left.problem = Some((Reason::SeveralOffsetsOnLeft, subscript.span));
             }
         }
-        if all.is_err() && unit.values.paper {
+        if possible_coordinates.is_err() && unit.values.paper {
             if moves_with_loop(&unit.values, position, subscript) {
                 left.kind = ComputationKind::Stencil;
             }
@@ -401,7 +408,7 @@ fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target
     let start = target.parts.first().map_or(statement.start, |part| part.name.span.start);
     let last = reference.subscripts.last().map_or(start, |subscript| subscript.span.end);
     let after = tree.source.texts.bytes(Span::new(last, statement.end));
-    let bracket = memchr::memchr(b')', after).map_or(0, |at| at as u32 + 1);
+    let bracket = memchr::memchr(b')', after).map_or(0, |index| index as u32 + 1);
     Span::new(start, last + bracket)
 }
 
@@ -460,13 +467,13 @@ pub(super) fn coordinates(
     subscript: &Subscript,
 ) -> Result<Subscripted, Reason> {
     let name = subscript.constant_name.as_deref();
-    let of_value = |value: &Index| coordinate(values, root, read, distance, value, name);
+    let classify_value = |value: &Index| coordinate(values, root, read, distance, value, name);
     match &subscript.kind {
-        SubscriptKind::Index(values) => one_of(values, of_value),
+        SubscriptKind::Index(values) => one_of(values, classify_value),
         SubscriptKind::Window(values) => {
-            let of_element = |value: &Index| Ok((Some(of_value(value)?), None));
-            let all = values.iter().map(of_element).collect::<Result<_, Reason>>()?;
-            Ok(Subscripted { all, are_all_read: true, is_plain: false, leaves_out: false })
+            let classify_element = |value: &Index| Ok((Some(classify_value(value)?), None));
+            let alternatives = values.iter().map(classify_element).collect::<Result<_, Reason>>()?;
+            Ok(Subscripted { all: alternatives, are_all_read: true, is_plain: false, leaves_out: false })
         }
         SubscriptKind::Aligned { axis, offset } => {
             Ok(Subscripted::one(Coordinate::Relative(Axis::Section(*axis), (*offset)?)))
@@ -475,18 +482,26 @@ pub(super) fn coordinates(
     }
 }
 
-/// Classifies a subscript that has several possible values, using `of_value` to classify each value.
-fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reason>) -> Result<Subscripted, Reason> {
-    let is_plain = matches!(values, [one] if !one.derivation.is_computed);
-    if let [one] = values {
-        let all = smallvec![(Some(of_value(one)?), one.derivation.origin)];
-        return Ok(Subscripted { all, are_all_read: false, is_plain, leaves_out: one.derivation.at_border });
+/// Classifies a subscript that has several possible values, using `classify_value` to classify each value.
+fn one_of(
+    values: &[Index],
+    classify_value: impl Fn(&Index) -> Result<Coordinate, Reason>,
+) -> Result<Subscripted, Reason> {
+    let is_direct = matches!(values, [value] if !value.derivation.is_computed);
+    if let [value] = values {
+        let alternatives = smallvec![(Some(classify_value(value)?), value.derivation.origin)];
+        return Ok(Subscripted {
+            all: alternatives,
+            are_all_read: false,
+            is_plain: is_direct,
+            leaves_out: value.derivation.at_border,
+        });
     }
     let results: Vec<(Result<Coordinate, Reason>, &Index)> =
-        values.iter().map(|value| (of_value(value), value)).collect();
+        values.iter().map(|value| (classify_value(value), value)).collect();
     let moves = |result: &Result<Coordinate, Reason>| matches!(result, Ok(Coordinate::Relative(..)));
     let any_moves = results.iter().any(|(result, _)| moves(result));
-    let mut all = SmallVec::new();
+    let mut alternatives = SmallVec::new();
     let mut leaves_out = false;
     let by_data = |value: &Index| value.derivation.selection == IndexSelection::Data;
     let any_moves_by_data = results.iter().any(|(result, value)| moves(result) && by_data(value));
@@ -500,12 +515,12 @@ fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reas
         match result {
             Ok(Coordinate::Absolute(_)) | Err(Reason::SymbolicOffset) if any_moves && is_at_border => {
                 leaves_out = true;
-                all.push((None, value.derivation.origin));
+                alternatives.push((None, value.derivation.origin));
             }
-            result => all.push((Some(result?), value.derivation.origin)),
+            result => alternatives.push((Some(result?), value.derivation.origin)),
         }
     }
-    Ok(Subscripted { all, are_all_read: false, is_plain, leaves_out })
+    Ok(Subscripted { all: alternatives, are_all_read: false, is_plain: is_direct, leaves_out })
 }
 
 /// Classifies one possible value of a subscript as an offset or an absolute index.
@@ -538,7 +553,7 @@ fn coordinate(
         let is_inside = index.inside.variables.contains(&variable.symbol);
         return Err(if is_inside { Reason::NonNeighbourIndex } else { Reason::SymbolicOffset });
     }
-    let earlier = match distance.iter().find(|(other, _)| *other == id) {
+    let earlier = match distance.iter().find(|(loop_id, _)| *loop_id == id) {
         None => 0,
         Some((_, Some(iterations))) => *iterations,
         Some((_, None)) => return Err(Reason::LoopVaryingIndex),
@@ -562,14 +577,14 @@ fn absolute(
     if index.inside.calls {
         return Err(Reason::IndirectIndex);
     }
-    let place = (!index.inside.runs_over).then(|| fixed_place(&index.form, constant_name));
-    let coordinate = Ok(Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place }));
+    let code = (!index.inside.runs_over).then(|| fixed_place(&index.form, constant_name));
+    let coordinate = Ok(Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place: code }));
     if values.paper && !index.inside.indirect {
         return coordinate;
     }
     let Some(outermost) = flow.loops.chain(common).last() else { return coordinate };
-    let mut named = index.variables().filter(|&symbol| !values.is_counted(read, symbol));
-    if named.any(|symbol| values.may_change(outermost, symbol))
+    let mut symbols = index.variables().filter(|&symbol| !values.is_counted(read, symbol));
+    if symbols.any(|symbol| values.may_change(outermost, symbol))
         || index.inside.arrays.iter().any(|&symbol| values.may_change(outermost, symbol))
     {
         return Err(Reason::LoopVaryingIndex);
@@ -580,10 +595,10 @@ fn absolute(
 /// Encodes a fixed index as an integer. The encoding uses the index's value if that is known, or else the name of the
 /// constant. Any other index is encoded as the unknown fixed index.
 pub(super) fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
-    let known = match (form.as_constant(), constant_name) {
+    let index = match (form.as_constant(), constant_name) {
         (Some(value), _) => DecodedIndex::Fixed(value),
         (None, Some(name)) => DecodedIndex::named(name),
         (None, None) => DecodedIndex::SomeFixed,
     };
-    known.code().unwrap_or(SOME_FIXED)
+    index.code().unwrap_or(SOME_FIXED)
 }

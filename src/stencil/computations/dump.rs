@@ -22,22 +22,22 @@ fn write_computations(text: &mut String, tree: &Tree, computations: &[Computatio
         for array in &computation.arrays {
             match array {
                 Ok(access) => {
-                    let once = if access.read_once { " once" } else { "" };
-                    writeln!(text, "  {} ({}{once}):", access.spelling, access.kind)?;
+                    let once_suffix = if access.read_once { " once" } else { "" };
+                    writeln!(text, "  {} ({}{once_suffix}):", access.spelling, access.kind)?;
                     for read in &access.reads {
-                        let (_, at, _) = tree.source.texts.locate(read.span);
+                        let (_, location, _) = tree.source.texts.locate(read.span);
                         let offsets: Vec<String> = read
                             .offsets
                             .iter()
                             .map(|offset| offset.map_or("*".to_string(), |offset| offset.to_string()))
                             .collect();
-                        writeln!(text, "    ({}) at {}:{}", offsets.join(", "), at.line, at.column)?;
+                        writeln!(text, "    ({}) at {}:{}", offsets.join(", "), location.line, location.column)?;
                     }
                 }
                 Err(undescribed) => {
-                    let (_, at, _) = tree.source.texts.locate(undescribed.span);
+                    let (_, location, _) = tree.source.texts.locate(undescribed.span);
                     let reason = undescribed.reason.name();
-                    writeln!(text, "  {}: {reason} at {}:{}", undescribed.spelling, at.line, at.column)?;
+                    writeln!(text, "  {}: {reason} at {}:{}", undescribed.spelling, location.line, location.column)?;
                 }
             }
         }

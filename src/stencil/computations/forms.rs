@@ -74,7 +74,7 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
     let read: &ArrayReference = &contribution.read;
     let formed = |indices| FormedRead { indices, span: read.span, ordinal: read.ordinal };
     let mut classified = Vec::new();
-    let Err((reason, blamed)) = classify_one(values, root, contribution, &mut classified) else {
+    let Err((reason, blamed_span)) = classify_one(values, root, contribution, &mut classified) else {
         let form_of = |coordinate| match coordinate {
             Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
             Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
@@ -89,8 +89,8 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
     let is_special = |form: &IndexForm| matches!(form, IndexForm::Affine(..) | IndexForm::Other(_));
     if !indices.iter().any(is_special) {
         // Each index is valid, but the pairing of their values is unknown.
-        let at = read.subscripts.iter().position(|subscript| subscript.span == blamed).unwrap_or(0);
-        if let Some(index) = indices.get_mut(at) {
+        let dimension = read.subscripts.iter().position(|subscript| subscript.span == blamed_span).unwrap_or(0);
+        if let Some(index) = indices.get_mut(dimension) {
             *index = IndexForm::Other(reason);
         }
     }
@@ -139,7 +139,7 @@ fn affine(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> 
     let (IndexAtom::Variable(symbol), factor) = index.form.single_term()? else { return None };
     let common = values.common_loop(path.root, path.read);
     let (id, variable) = values.flow.induction_variables(common).find(|(_, variable)| variable.symbol == *symbol)?;
-    let earlier = match path.distance.iter().find(|&&(other, _)| other == id) {
+    let earlier = match path.distance.iter().find(|&&(loop_id, _)| loop_id == id) {
         None => 0,
         Some(&(_, iterations)) => iterations?,
     };

@@ -39,7 +39,7 @@ pub struct FunctionReads {
 impl FunctionReads {
     /// Returns whether the procedure reads a dummy array, or an array component of a dummy structure.
     pub fn reads_dummy(&self, dummy: usize) -> bool {
-        self.reads.iter().any(|read| matches!(read.base, FunctionArray::Dummy(of) if of == dummy))
+        self.reads.iter().any(|read| matches!(read.base, FunctionArray::Dummy(position) if position == dummy))
     }
 
     /// Whether the result depends on a dummy argument.
@@ -174,8 +174,8 @@ impl<'t> Functions<'t> {
     /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
     pub(super) fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn Library) -> Self {
         let bounds = LowerBounds::new(procedures.tree, procedures.resolved);
-        let (summaries, of_subroutines) = (Summaries::default(), Summaries::default());
-        Functions { procedures, library, bounds, summaries, of_subroutines }
+        let (summaries, subroutine_summaries) = (Summaries::default(), Summaries::default());
+        Functions { procedures, library, bounds, summaries, of_subroutines: subroutine_summaries }
     }
 
     /// Returns the reads of the function that a symbol denotes.
@@ -217,18 +217,18 @@ pub(super) fn with_object(
     dummies: &[FunctionDummy],
     span: Span,
 ) -> Option<ArgumentList> {
-    let at = match bound.passed {
+    let position = match bound.passed {
         PassedObject::First => 0,
         PassedObject::Named(name) => dummies.iter().position(|dummy| dummy.name == *name)?,
         PassedObject::Nowhere => return Some(list.clone()),
     };
-    let mut with = list.clone();
+    let mut extended_list = list.clone();
     // The arguments before it have no keywords.
-    if list.items.get(..at)?.iter().any(|item| item.keyword.is_some()) {
+    if list.items.get(..position)?.iter().any(|item| item.keyword.is_some()) {
         return None;
     }
-    with.items.insert(at, object_argument(&bound.object, span));
-    Some(with)
+    extended_list.items.insert(position, object_argument(&bound.object, span));
+    Some(extended_list)
 }
 
 /// Converts the object of a type-bound call, such as `x` in `x%f(a)`, to an actual argument.

@@ -68,72 +68,74 @@ use reads::is_array_valued;
 use roots::Further;
 use unit::UnitContext;
 
-/// Returns all computations of a file in source order: the roots, and the assignments in `wanted`, which are those with
+/// Returns all computations of a file in source order: the roots, and the assignments in `specified_statements`, which are those with
 /// a specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    wanted: &BTreeSet<StatementId>,
+    specified_statements: &BTreeSet<StatementId>,
     library: &dyn Library,
 ) -> Vec<Computation> {
     let may_be_root = |id| may_be_in_root(tree, resolved, paper, id) || !paper && may_have_offset(tree, id);
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| wanted.contains(&id) || may_be_root(id));
-    computations_of_units(tree, resolved, paper, wanted, library, is_needed)
+    let is_needed =
+        |statements: &[StatementId]| statements.iter().any(|&id| specified_statements.contains(&id) || may_be_root(id));
+    computations_of_units(tree, resolved, paper, specified_statements, library, is_needed)
 }
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
 pub fn loop_computations(tree: &Tree, resolved: &Resolved, paper: bool, library: &dyn Library) -> Vec<Computation> {
-    let mut found = Vec::new();
+    let mut computations = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
     each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        found.extend(unit.roots(Further::Wanted(&BTreeSet::new()), |root| described(unit, None, root, false)).0);
+        computations.extend(unit.roots(Further::Wanted(&BTreeSet::new()), |root| described(unit, None, root, false)).0);
     });
-    found.sort_by_key(|computation: &Computation| computation.statement);
-    found
+    computations.sort_by_key(|computation: &Computation| computation.statement);
+    computations
 }
 
-/// Returns the [`computations`] of the program units that hold a `wanted` statement. No other unit is analysed.
+/// Returns the [`computations`] of the program units that hold a `specified_statements` statement. No other unit is analysed.
 pub fn specified_computations(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    wanted: &BTreeSet<StatementId>,
+    specified_statements: &BTreeSet<StatementId>,
     library: &dyn Library,
 ) -> Vec<Computation> {
-    if wanted.is_empty() {
+    if specified_statements.is_empty() {
         return Vec::new();
     }
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| wanted.contains(id));
-    computations_of_units(tree, resolved, paper, wanted, library, is_needed)
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
+    computations_of_units(tree, resolved, paper, specified_statements, library, is_needed)
 }
 
 fn computations_of_units(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    wanted: &BTreeSet<StatementId>,
+    specified_statements: &BTreeSet<StatementId>,
     library: &dyn Library,
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
-    let mut found = Vec::new();
+    let mut computations = Vec::new();
     let grids = Grids::new(tree, resolved);
     each_unit(tree, resolved, paper, library, is_needed, |unit| {
         let flow = unit.values.flow;
         let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
-        let positions = wanted.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
+        let positions =
+            specified_statements.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
         let origins = (!paper).then(|| Origins::new(unit, &grids));
-        let describe = |root: &Root| described(unit, origins.as_ref(), root, !wanted.is_empty());
-        let (roots, taken) = unit.roots(Further::Wanted(&positions), describe);
-        found.extend(roots);
+        let describe = |root: &Root| described(unit, origins.as_ref(), root, !specified_statements.is_empty());
+        let (roots, covered_positions) = unit.roots(Further::Wanted(&positions), describe);
+        computations.extend(roots);
         if !paper {
-            found.extend(unit.origin_roots(taken, describe));
+            computations.extend(unit.origin_roots(covered_positions, describe));
         }
     });
     // A wanted assignment may also be the root of an origin.
-    found.sort_by_key(|computation: &Computation| (computation.statement, !computation.is_root));
-    found.dedup_by_key(|computation| computation.statement);
-    found
+    computations.sort_by_key(|computation: &Computation| (computation.statement, !computation.is_root));
+    computations.dedup_by_key(|computation| computation.statement);
+    computations
 }
 
 /// Returns the computations of a file for the survey, in source order. Besides the roots, these are the assignments in
@@ -144,13 +146,13 @@ pub fn formed_computations(
     paper: bool,
     library: &dyn Library,
 ) -> Vec<FormedComputation> {
-    let mut found = Vec::new();
+    let mut computations = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
     each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        found.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)).0);
+        computations.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)).0);
     });
-    found.sort_by_key(|one: &FormedComputation| one.computation.statement);
-    found
+    computations.sort_by_key(|entry: &FormedComputation| entry.computation.statement);
+    computations
 }
 
 /// Analyses each program unit whose list of statements `is_needed` accepts.
@@ -160,7 +162,7 @@ fn each_unit(
     paper: bool,
     library: &dyn Library,
     is_needed: impl Fn(&[StatementId]) -> bool,
-    mut with: impl FnMut(&UnitContext<'_>),
+    mut visit: impl FnMut(&UnitContext<'_>),
 ) {
     let procedures = FileProcedures::new(tree, resolved);
     let functions = Functions::new(&procedures, library);
@@ -182,7 +184,7 @@ fn each_unit(
             summarises: false,
             memo: ScalarMemo::default(),
         };
-        with(&UnitContext::new(values, &names_in_unparsed, &functions));
+        visit(&UnitContext::new(values, &names_in_unparsed, &functions));
     }
 }
 
@@ -210,9 +212,10 @@ fn described(
     }
     if keep_classified {
         let loops = &unit.values.flow.loops;
-        let around = unit.values.flow.induction_variables(loops.innermost(root.position));
-        computation.loops =
-            around.map(|(id, one)| (one.symbol, loops.loops[id].header..=loops.loops[id].last)).collect();
+        let induction_variables = unit.values.flow.induction_variables(loops.innermost(root.position));
+        computation.loops = induction_variables
+            .map(|(id, variable)| (variable.symbol, loops.loops[id].header..=loops.loops[id].last))
+            .collect();
     } else {
         computation.interpretations.clear();
         for array in &mut computation.arrays {

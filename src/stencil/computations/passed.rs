@@ -69,9 +69,9 @@ impl Reader<'_, '_> {
     /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.found[from..]` is
     /// searched for the read.
     pub(super) fn pass_to_unknown(&mut self, from: usize, argument: &Expression) {
-        let Some(passed) = self.array_passed(argument) else { return };
-        let of_argument = self.found[from..].iter_mut().filter(|read| read.span == passed.span);
-        of_argument.for_each(|read| read.is_passed_to_unknown = true);
+        let Some(passed_array) = self.array_passed(argument) else { return };
+        let argument_reads = self.found[from..].iter_mut().filter(|read| read.span == passed_array.span);
+        argument_reads.for_each(|read| read.is_passed_to_unknown = true);
     }
 
     /// Returns whether `x` in `name(x)` may be an integer, in which case `name` may be an array.
@@ -85,7 +85,9 @@ impl Reader<'_, '_> {
     /// Returns whether a function may read any element of the array that is passed at this position.
     fn may_read_any(&self, function: Option<SymbolId>, position: usize, item: &Argument) -> bool {
         let context = self.context();
-        let Some(passed) = item.expression().and_then(|expression| self.array_passed(expression)) else { return false };
+        let Some(passed_array) = item.expression().and_then(|expression| self.array_passed(expression)) else {
+            return false;
+        };
         let Some(function) = function else { return true };
         let procedures = self.unit.functions.procedures;
         match self.taken(function, position, item) {
@@ -93,7 +95,7 @@ impl Reader<'_, '_> {
             Taken::Scalar => false,
             // A pure function reads only part of the section, and the alignment says which part.
             Taken::Array => {
-                let is_element = context.resolved.rank(context.tree, context.statement, passed) == Some(0);
+                let is_element = context.resolved.rank(context.tree, context.statement, passed_array) == Some(0);
                 is_element || !procedures.is_pure(function)
             }
         }
@@ -103,11 +105,11 @@ impl Reader<'_, '_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "without an interface only a body in the file says more")]
     fn taken(&self, function: SymbolId, position: usize, item: &Argument) -> Taken {
         let context = self.context();
-        let taken = |is_array| if is_array { Taken::Array } else { Taken::Scalar };
+        let classify_dummy = |is_array| if is_array { Taken::Array } else { Taken::Scalar };
         match &context.resolved.symbol(function).kind {
             SymbolKind::Function { interface: Some(interface) } => {
                 let dummy = interface.dummy_for(item, position, &context.tree.names);
-                dummy.map_or(Taken::Unknown, |dummy| taken(dummy.shape.is_some()))
+                dummy.map_or(Taken::Unknown, |dummy| classify_dummy(dummy.shape.is_some()))
             }
             // Generic resolution selects a procedure whose dummy argument has the rank of the actual one (clause
             // 15.5.5.2).
@@ -115,9 +117,9 @@ impl Reader<'_, '_> {
             _ => match self.unit.functions.procedures.dummies_of(function) {
                 Some(dummies) => {
                     let names = dummies.iter().map(|(name, _)| *name);
-                    let at = item.dummy(position, names, &context.tree.names);
-                    let dummy = at.and_then(|at| dummies.get(at));
-                    dummy.map_or(Taken::Unknown, |&(_, is_array)| taken(is_array))
+                    let dummy_position = item.dummy(position, names, &context.tree.names);
+                    let dummy = dummy_position.and_then(|index| dummies.get(index));
+                    dummy.map_or(Taken::Unknown, |&(_, is_array)| classify_dummy(is_array))
                 }
                 None => Taken::Unknown,
             },

@@ -43,22 +43,22 @@ pub(super) fn references(
     let aligned = Alignments::aligned(reader.axes.len());
     let span = reader.context().tree.statements[reader.context().statement].span;
     reader.array(target, span, &aligned);
-    let written = reader.found.extract_if(.., |reference| reference.span == span).collect();
+    let writes = reader.found.extract_if(.., |reference| reference.span == span).collect();
     reader.expression(value, &aligned);
     if reader.context().is_from_macro() {
         number_expanded(&mut reader.found);
     }
-    (written, reader.found)
+    (writes, reader.found)
 }
 
 /// Numbers the reads from one macro expansion in order, so that they can be distinguished although they share a span.
-fn number_expanded(found: &mut [ArrayReference]) {
-    let mut places: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
-    for read in &*found {
-        *places.entry((read.span, read.statement)).or_default() += 1;
+fn number_expanded(reads: &mut [ArrayReference]) {
+    let mut read_counts: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
+    for read in &*reads {
+        *read_counts.entry((read.span, read.statement)).or_default() += 1;
     }
-    for (read, ordinal) in found.iter_mut().zip(1..) {
-        if places.get(&(read.span, read.statement)).is_some_and(|count| *count > 1) {
+    for (read, ordinal) in reads.iter_mut().zip(1..) {
+        if read_counts.get(&(read.span, read.statement)).is_some_and(|count| *count > 1) {
             read.ordinal = ordinal;
         }
     }
@@ -118,18 +118,18 @@ impl Reader<'_, '_> {
         let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         if let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) {
             let name = context.tree.names.text(implied.variable.name);
-            let counted = Index::opaque(
+            let counter_value = Index::opaque(
                 OpaqueKey::ImpliedDo(name.to_owned()),
                 OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() },
             );
-            bindings.insert(canonical(context.resolved, symbol), vec![counted]);
+            bindings.insert(canonical(context.resolved, symbol), vec![counter_value]);
         }
         let evaluator = Evaluator { bindings: Some(&bindings), ..self.evaluator };
         let mut reader =
             Reader { unit: self.unit, evaluator, axes: self.axes.clone(), found: Vec::new(), depth: self.depth };
         implied.items.iter().for_each(|item| reader.expression(item, alignments));
-        let found = reader.found;
-        self.found.extend(found);
+        let reads = reader.found;
+        self.found.extend(reads);
     }
 
     fn reference(&mut self, reference: &Reference, span: Span, alignments: &Alignments) {
@@ -140,8 +140,8 @@ impl Reader<'_, '_> {
         let intrinsic = context.intrinsic(reference);
         if intrinsic.is_some_and(|(function, _)| function.is_inquiry()) {
             let lists = reference.parts.iter().flat_map(|part| &part.lists);
-            let others = lists.flat_map(|list| list.items.iter().skip(1)).filter_map(Argument::expression);
-            others.for_each(|argument| self.expression(argument, &Alignments::scalar()));
+            let other_arguments = lists.flat_map(|list| list.items.iter().skip(1)).filter_map(Argument::expression);
+            other_arguments.for_each(|argument| self.expression(argument, &Alignments::scalar()));
             return;
         }
         if let Some((function, list)) = intrinsic.filter(|_| !self.values().paper) {
@@ -163,15 +163,15 @@ impl Reader<'_, '_> {
         for (part, class) in reference.parts.iter().zip(classes) {
             let is_function = matches!(class, PartClass::Function | PartClass::Unknown) && !passes_through;
             let unclear = Alignments::unclear();
-            let of_arguments = if is_function { &unclear } else { alignments };
+            let argument_alignments = if is_function { &unclear } else { alignments };
             for list in part.all_lists() {
                 if class == PartClass::Function && is_function {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
                     let function = function.and_then(|name| context.resolved.symbol_at(context.statement, name));
-                    self.passed(function, list, of_arguments);
+                    self.passed(function, list, argument_alignments);
                     self.note_nonlocal_reads(reference);
                 } else {
-                    self.arguments(list, of_arguments);
+                    self.arguments(list, argument_alignments);
                 }
             }
         }
@@ -304,9 +304,9 @@ impl Reader<'_, '_> {
         let Some((statement, selector)) = associated_element(context.tree, context.resolved, symbol) else {
             return false;
         };
-        let ExpressionKind::Reference(of) = &selector.kind else { return false };
+        let ExpressionKind::Reference(selector_reference) = &selector.kind else { return false };
         let read_element = |reader: &mut Self| {
-            reader.array(of, selector.span, &Alignments::scalar());
+            reader.array(selector_reference, selector.span, &Alignments::scalar());
         };
         if !self.inline(statement, span, read_element) {
             return false;
@@ -326,12 +326,12 @@ impl Reader<'_, '_> {
     /// Moves the reads in `self.found[from..]` from the statement that evaluates their subscripts to the statement that
     /// uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or a loop-varying
     /// index if a loop encloses both statements.
-    fn settle(&mut self, from: usize, used: FlowPosition, position: FlowPosition) {
+    fn settle(&mut self, from: usize, evaluation_position: FlowPosition, position: FlowPosition) {
         let values = self.values();
-        let no_loop = values.common_loop(used, position).is_none();
+        let no_loop = values.common_loop(evaluation_position, position).is_none();
         for subscript in self.found[from..].iter_mut().flat_map(|read| &mut read.subscripts) {
             let (SubscriptKind::Index(indices) | SubscriptKind::Window(indices)) = &subscript.kind else { continue };
-            if !indices.iter().all(|value| values.is_settled(used, position, value)) {
+            if !indices.iter().all(|value| values.is_settled(evaluation_position, position, value)) {
                 subscript.kind = match no_loop {
                     true => SubscriptKind::Index(vec![Index::opaque(
                         OpaqueKey::Evaluated(indices.clone(), position),
@@ -357,15 +357,17 @@ impl Reader<'_, '_> {
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let mut sections = 0..rank;
         let mut alignment = || {
-            sections.next().map_or(Alignment::Unclear(Reason::NonNeighbourIndex), |at| alignments.dimension(at, rank))
+            sections.next().map_or(Alignment::Unclear(Reason::NonNeighbourIndex), |dimension| {
+                alignments.dimension(dimension, rank)
+            })
         };
-        let mut found = Vec::with_capacity(dimensions.len());
+        let mut subscripts = Vec::with_capacity(dimensions.len());
         for ReferenceDimension { kind, span } in dimensions {
             let (mut constant_name, mut scalar) = (None, None);
             let kind = match kind {
-                DimensionKind::Section(start, written) => {
-                    written.into_iter().for_each(|section| self.bounds(section));
-                    self.section(written, &start, &alignment(), span)
+                DimensionKind::Section(start, triplet) => {
+                    triplet.into_iter().for_each(|section| self.bounds(section));
+                    self.section(triplet, &start, &alignment(), span)
                 }
                 DimensionKind::Vector(index) => {
                     self.expression(index, &Alignments::Each(vec![alignment()]));
@@ -387,14 +389,14 @@ impl Reader<'_, '_> {
                     SubscriptKind::Other(Reason::NonNeighbourIndex)
                 }
             };
-            found.push(Subscript { kind, span, constant_name, scalar });
+            subscripts.push(Subscript { kind, span, constant_name, scalar });
         }
         for (part, class) in reference.parts.iter().zip(classes) {
             let has_subscripts = matches!(class, PartClass::Array { .. } | PartClass::Unknown);
-            let others = part.all_lists().skip(usize::from(has_subscripts));
-            others.for_each(|list| self.arguments(list, &Alignments::scalar()));
+            let other_lists = part.all_lists().skip(usize::from(has_subscripts));
+            other_lists.for_each(|list| self.arguments(list, &Alignments::scalar()));
         }
-        found
+        subscripts
     }
 }
 
@@ -422,19 +424,21 @@ fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartC
         | PartClass::StructureConstructor
         | PartClass::Constant => return Vec::new(),
     };
-    let whole = SubscriptKind::Aligned { axis: 0, offset: Ok(0) };
-    let of = |item: &Argument| match &item.value {
+    let whole_dimension = SubscriptKind::Aligned { axis: 0, offset: Ok(0) };
+    let subscript_kind = |item: &Argument| match &item.value {
         ArgumentValue::Expression(expression) => SubscriptKind::Index(evaluator.evaluate(expression)),
         ArgumentValue::Section(section) if section.stride.is_some() => SubscriptKind::Other(Reason::StridedSection),
-        ArgumentValue::Section(section) if section.lower.is_none() && section.upper.is_none() => whole.clone(),
+        ArgumentValue::Section(section) if section.lower.is_none() && section.upper.is_none() => {
+            whole_dimension.clone()
+        }
         ArgumentValue::Section(_)
         | ArgumentValue::AlternateReturn(_)
         | ArgumentValue::Omitted
         | ArgumentValue::Multiple(_) => SubscriptKind::Other(Reason::NonNeighbourIndex),
     };
     match part.lists.first() {
-        Some(list) => list.items.iter().map(|item| Subscript::new(of(item), item.span)).collect(),
-        None => (0..rank).map(|_| Subscript::new(whole.clone(), part.name.span)).collect(),
+        Some(list) => list.items.iter().map(|item| Subscript::new(subscript_kind(item), item.span)).collect(),
+        None => (0..rank).map(|_| Subscript::new(whole_dimension.clone(), part.name.span)).collect(),
     }
 }
 

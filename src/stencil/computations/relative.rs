@@ -22,17 +22,17 @@ use crate::spec::ComputationKind;
 
 /// Groups the reads that flow to a root assignment by array. The arrays are in the order of their first reads.
 pub(super) fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
-    let mut found: Vec<(ArrayKey, Vec<&Contribution>)> = Vec::new();
-    let mut places: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
+    let mut groups: Vec<(ArrayKey, Vec<&Contribution>)> = Vec::new();
+    let mut group_indices: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
     for contribution in &root.contributions {
         let array = &contribution.read.array;
-        let place = *places.entry(array).or_insert_with(|| {
-            found.push((array.clone(), Vec::new()));
-            found.len() - 1
+        let index = *group_indices.entry(array).or_insert_with(|| {
+            groups.push((array.clone(), Vec::new()));
+            groups.len() - 1
         });
-        found[place].1.push(contribution);
+        groups[index].1.push(contribution);
     }
-    found
+    groups
 }
 
 /// Describes the reads of each array relative to the left side of the root assignment.
@@ -68,23 +68,23 @@ pub(super) fn names_in_unparsed(
     resolved: &Resolved,
     flow: &UnitFlow,
 ) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
-    let mut found = BTreeMap::new();
+    let mut symbols_by_position = BTreeMap::new();
     let unparsed = flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
     for definition in unparsed {
-        found.entry(definition.position).or_insert_with(|| {
+        symbols_by_position.entry(definition.position).or_insert_with(|| {
             let id = flow.statements[definition.position];
             let names = camfort_semantics::flow::names_in_text(tree, &tree.statements[id]);
             names.filter_map(|name| resolved.symbol_at(id, name)).collect()
         });
     }
-    found
+    symbols_by_position
 }
 
 /// Returns the span of the first unparsed statement that mentions `symbol` and may define a scalar that flows to the
 /// root.
 fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
     let mentions =
-        |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|all| all.contains(&symbol));
+        |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|symbols| symbols.contains(&symbol));
     let position = root.unparsed.iter().copied().find(mentions)?;
     let id = unit.values.flow.statements[position];
     Some(unit.values.tree.statements[id].span)
@@ -116,7 +116,7 @@ fn describe(
             let mut undescribed = undescribed(contributions, reason, span);
             match partly.map(|classified| related(left, contributions, classified, false)) {
                 Some(Ok(access)) => undescribed.partial = Some(Box::new(ArrayAccess { is_partial: true, ..access })),
-                Some(Err(other)) => undescribed.partly_classified = other.classified.into(),
+                Some(Err(failure)) => undescribed.partly_classified = failure.classified.into(),
                 None => {}
             }
             Err(undescribed)
@@ -181,13 +181,13 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     };
     let frame = frame.map_err(|span| (Reason::InconsistentInductionVariables, span))?;
     let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified.len());
-    let mut known: FxHashSet<RelativeRead> = FxHashSet::default();
+    let mut seen_reads: FxHashSet<RelativeRead> = FxHashSet::default();
     for ClassifiedRead { coordinates, span, statement, .. } in classified {
-        let places = coordinates.iter().enumerate().map(|(dimension, one)| frame.place(dimension, one));
-        let offsets: Option<Offsets> = places.collect();
+        let codes = coordinates.iter().enumerate().map(|(dimension, coordinate)| frame.place(dimension, coordinate));
+        let offsets: Option<Offsets> = codes.collect();
         let offsets = offsets.ok_or((Reason::NonNeighbourIndex, *span))?;
         let read = RelativeRead { offsets, span: *span, statement: *statement };
-        if classified.len() == 1 || known.insert(read.clone()) {
+        if classified.len() == 1 || seen_reads.insert(read.clone()) {
             reads.push(read);
         }
     }
@@ -231,11 +231,11 @@ impl<'l> ReferenceFrame<'l> {
             return Ok(ReferenceFrame { left, usual: of_factor(left, classified, rank), paper: false });
         }
         let mut relative = left.subscripts.iter().zip(1..).filter_map(|(axis, dimension)| axis.map(|_| dimension));
-        let mut usual = vec![None; rank];
+        let mut default_axes = vec![None; rank];
         for dimension in (0..rank).filter(is_counted) {
-            usual[dimension] = relative.next();
+            default_axes[dimension] = relative.next();
         }
-        Ok(ReferenceFrame { left, usual, paper: false })
+        Ok(ReferenceFrame { left, usual: default_axes, paper: false })
     }
 
     /// Builds the frame as CamFort does. In each dimension all reads must use the same variable, and the variables must
@@ -246,11 +246,11 @@ impl<'l> ReferenceFrame<'l> {
     /// The offending read.
     fn on_paper(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
         let axes = axes_of(classified, |_| true)?;
-        let usual = vec![None; axes.len()];
+        let default_axes = vec![None; axes.len()];
         let axes: BTreeSet<Axis> = axes.into_iter().flatten().collect();
         let on_left: BTreeSet<Axis> = left.axes.keys().copied().collect();
         match axes.is_subset(&on_left) || axes.is_superset(&on_left) {
-            true => Ok(ReferenceFrame { left, usual, paper: true }),
+            true => Ok(ReferenceFrame { left, usual: default_axes, paper: true }),
             false => Err(classified.first().map_or(Span::new(0, 0), |read| read.span)),
         }
     }
@@ -274,10 +274,10 @@ impl<'l> ReferenceFrame<'l> {
         if self.paper || self.left.kind == ComputationKind::Access {
             return Direction::Usual;
         }
-        let of_left = |dimension: usize| self.left.subscripts.get(dimension - 1).copied().flatten();
-        match self.left.subscripts.iter().position(|one| *one == Some(axis)) {
-            _ if self.usual[dimension].and_then(of_left) == Some(axis) => Direction::Usual,
-            Some(at) => Direction::Along(at + 1),
+        let left_axis = |dimension: usize| self.left.subscripts.get(dimension - 1).copied().flatten();
+        match self.left.subscripts.iter().position(|candidate| *candidate == Some(axis)) {
+            _ if self.usual[dimension].and_then(left_axis) == Some(axis) => Direction::Usual,
+            Some(index) => Direction::Along(index + 1),
             None => Direction::Free,
         }
     }
@@ -287,8 +287,9 @@ impl<'l> ReferenceFrame<'l> {
 /// axis. The result determines the default loop variable of each dimension.
 fn of_factor(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
     let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
-    let followed = |axis: Axis| left.subscripts.iter().position(|one| *one == Some(axis)).map(|at| at + 1);
-    (0..rank).map(|dimension| axis_in(dimension).and_then(followed)).collect()
+    let left_dimension =
+        |axis: Axis| left.subscripts.iter().position(|candidate| *candidate == Some(axis)).map(|index| index + 1);
+    (0..rank).map(|dimension| axis_in(dimension).and_then(left_dimension)).collect()
 }
 
 /// Returns the loop variable or section that the reads use in each dimension, considering only those that `counts`
@@ -300,10 +301,10 @@ fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Resu
         if coordinates.len() != rank {
             return Err(*span);
         }
-        for (known, coordinate) in axes.iter_mut().zip(coordinates) {
+        for (dimension_axis, coordinate) in axes.iter_mut().zip(coordinates) {
             if let Coordinate::Relative(axis, _) = coordinate
                 && counts(*axis)
-                && *known.get_or_insert(*axis) != *axis
+                && *dimension_axis.get_or_insert(*axis) != *axis
             {
                 return Err(*span);
             }
@@ -313,21 +314,21 @@ fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Resu
 }
 
 /// Returns the indices of the reads in the form that specifications describe. A dimension in which every read has a
-/// fixed index becomes unconstrained, unless `keeps` accepts its zero-based number.
-pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offsets> {
+/// fixed index becomes unconstrained, unless `is_retained` accepts its zero-based number.
+pub fn spoken(reads: &[RelativeRead], is_retained: impl Fn(usize) -> bool) -> Vec<Offsets> {
     let is_fixed = |code: i64| (ANY_FIXED.0..=ANY_FIXED.1).contains(&code);
     let rank = reads.first().map_or(0, |read| read.offsets.len());
     let is_silent = |dimension: &usize| {
         let all_fixed = reads.iter().all(|read| read.offsets[*dimension].is_some_and(is_fixed));
-        all_fixed && !keeps(*dimension)
+        all_fixed && !is_retained(*dimension)
     };
     let silent: Vec<usize> = (0..rank).filter(is_silent).collect();
-    let spoken = |read: &RelativeRead| {
+    let masked_offsets = |read: &RelativeRead| {
         let mut offsets = read.offsets.clone();
         silent.iter().for_each(|dimension| offsets[*dimension] = None);
         offsets
     };
-    reads.iter().map(spoken).collect()
+    reads.iter().map(masked_offsets).collect()
 }
 
 /// Converts a read to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
@@ -341,11 +342,11 @@ pub fn on_paper(offsets: &Offsets) -> Offsets {
 fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
     let mut names = ConstantNames::new();
     for read in classified {
-        for (dimension, (coordinate, written)) in read.coordinates.iter().zip(&read.subscripts).enumerate() {
-            if let (Coordinate::Absolute(AbsoluteIndex { place: Some(place), .. }), Some(name)) =
-                (coordinate, &written.constant_name)
+        for (dimension, (coordinate, subscript)) in read.coordinates.iter().zip(&read.subscripts).enumerate() {
+            if let (Coordinate::Absolute(AbsoluteIndex { place: Some(code), .. }), Some(name)) =
+                (coordinate, &subscript.constant_name)
             {
-                names.entry((dimension, *place)).or_insert_with(|| name.clone());
+                names.entry((dimension, *code)).or_insert_with(|| name.clone());
             }
         }
     }
@@ -354,8 +355,10 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
 
 /// Returns whether two separate references have the same subscripts after normalisation.
 fn is_repeated(classified: &[ClassifiedRead]) -> bool {
-    let mut written: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
-    let place = |read: &ClassifiedRead| (read.span, read.ordinal);
+    let mut first_references: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
+    let identity = |read: &ClassifiedRead| (read.span, read.ordinal);
     classified.len() > 1
-        && classified.iter().any(|read| *written.entry(&read.coordinates).or_insert(place(read)) != place(read))
+        && classified
+            .iter()
+            .any(|read| *first_references.entry(&read.coordinates).or_insert(identity(read)) != identity(read))
 }

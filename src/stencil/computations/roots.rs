@@ -26,10 +26,14 @@ pub(super) enum Further<'a> {
 }
 
 impl UnitContext<'_> {
-    /// Calls `describe` on each computation root and on each assignment that `further` selects, in source order, and
+    /// Calls `describe` on each computation root and on each assignment that `selection` selects, in source order, and
     /// returns the results with the positions of the roots and of their parts. The `Root` values are not retained,
     /// because they can be large.
-    pub(super) fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> (Vec<T>, FixedBitSet) {
+    pub(super) fn roots<T>(
+        &self,
+        selection: Further<'_>,
+        mut describe: impl FnMut(&Root) -> T,
+    ) -> (Vec<T>, FixedBitSet) {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
             let Some((target, value)) = self.values.assignment(position) else { return false };
@@ -37,29 +41,30 @@ impl UnitContext<'_> {
                 && !self.reads_nothing(position, target, value)
         };
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
-            flow.statements.indices().filter(may_be_root).partition(|&at| self.defines_scalar(at));
+            flow.statements.indices().filter(may_be_root).partition(|&position| self.defines_scalar(position));
         let mut search = FlowSearch::new(self);
         let mut part_of_a_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
         let mut part_of_another = part_of_a_root.clone();
-        let mut found: BTreeMap<FlowPosition, T> = BTreeMap::new();
-        let mut others: BTreeMap<FlowPosition, T> = BTreeMap::new();
+        let mut roots: BTreeMap<FlowPosition, T> = BTreeMap::new();
+        let mut non_roots: BTreeMap<FlowPosition, T> = BTreeMap::new();
         let mut try_as_root =
             |search: &mut FlowSearch<'_, '_>, part_of_a_root: &mut FixedBitSet, position: FlowPosition| {
                 if part_of_a_root.contains(position.index()) {
                     return;
                 }
-                let (root, through) = search.contributions(position);
-                let through = through.into_iter().map(FlowPosition::index);
-                let is_relative = |one: &Contribution| self.is_relative(position, one.position, &one.read);
-                if root.contributions.iter().any(|one| root.is_incomplete || is_relative(one)) {
-                    part_of_a_root.extend(through);
-                    found.insert(position, describe(&root));
-                } else if matches!(further, Further::FixedReads)
+                let (root, absorbed_positions) = search.contributions(position);
+                let absorbed_indices = absorbed_positions.into_iter().map(FlowPosition::index);
+                let is_relative =
+                    |contribution: &Contribution| self.is_relative(position, contribution.position, &contribution.read);
+                if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
+                    part_of_a_root.extend(absorbed_indices);
+                    roots.insert(position, describe(&root));
+                } else if matches!(selection, Further::FixedReads)
                     && !root.contributions.is_empty()
                     && !part_of_another.contains(position.index())
                 {
-                    part_of_another.extend(through);
-                    others.insert(position, describe(&Root { is_root: false, ..root }));
+                    part_of_another.extend(absorbed_indices);
+                    non_roots.insert(position, describe(&Root { is_root: false, ..root }));
                 }
             };
         // An assignment to an array element flows to nothing, so these come first.
@@ -70,46 +75,46 @@ impl UnitContext<'_> {
             .into_iter()
             .for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
         // With cyclic flow, a statement may be visited before the root that it is part of.
-        others.retain(|&position, _| !part_of_a_root.contains(position.index()));
-        if let Further::Wanted(wanted) = further {
-            let wanted = wanted.iter().filter(|position| !found.contains_key(position));
-            for &position in wanted.filter(|&&position| self.values.assignment(position).is_some()) {
-                let (other, _) = search.contributions(position);
-                others.insert(position, describe(&Root { is_root: false, ..other }));
+        non_roots.retain(|&position, _| !part_of_a_root.contains(position.index()));
+        if let Further::Wanted(specified_positions) = selection {
+            let remaining_positions = specified_positions.iter().filter(|position| !roots.contains_key(position));
+            for &position in remaining_positions.filter(|&&position| self.values.assignment(position).is_some()) {
+                let (non_root, _) = search.contributions(position);
+                non_roots.insert(position, describe(&Root { is_root: false, ..non_root }));
             }
         }
-        part_of_a_root.extend(found.keys().map(|position| position.index()));
-        found.append(&mut others);
-        (found.into_values().collect(), part_of_a_root)
+        part_of_a_root.extend(roots.keys().map(|position| position.index()));
+        roots.append(&mut non_roots);
+        (roots.into_values().collect(), part_of_a_root)
     }
 
-    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet `taken` as
+    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet `covered_positions` as
     /// a root or a part of one.
     pub(super) fn origin_roots(
         &self,
-        mut taken: FixedBitSet,
+        mut covered_positions: FixedBitSet,
         describe: impl Fn(&Root) -> Computation,
     ) -> Vec<Computation> {
         let ValueContext { tree, flow, .. } = self.values;
         let is_candidate = |&position: &FlowPosition| {
-            let sides = self.values.assignment(position).filter(|_| !taken.contains(position.index()));
+            let sides = self.values.assignment(position).filter(|_| !covered_positions.contains(position.index()));
             sides.is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
         };
         let (scalars, mut candidates): (Vec<_>, Vec<_>) =
-            flow.statements.indices().filter(is_candidate).partition(|&at| self.defines_scalar(at));
-        let mut found = Vec::new();
+            flow.statements.indices().filter(is_candidate).partition(|&position| self.defines_scalar(position));
+        let mut computations = Vec::new();
         if !scalars.iter().chain(&candidates).any(|&position| may_have_offset(tree, flow.statements[position])) {
-            return found;
+            return computations;
         }
         let mut search = FlowSearch::new(self);
         candidates.extend(search.consumers_first(&scalars));
         for position in candidates {
-            if taken.contains(position.index()) {
+            if covered_positions.contains(position.index()) {
                 continue;
             }
-            let (root, through) = search.contributions(position);
+            let (root, absorbed_positions) = search.contributions(position);
             if root.is_incomplete || root.contributions.is_empty() {
-                taken.extend(through.into_iter().map(FlowPosition::index));
+                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
                 continue;
             }
             let computation = describe(&root);
@@ -117,17 +122,22 @@ impl UnitContext<'_> {
             // A part can reveal a neighbour only in an array that could not be described as a whole.
             let mut undescribed = computation.arrays.iter().filter_map(|array| array.as_ref().err());
             if is_root || undescribed.all(|array| array.reason == Reason::AbsoluteOnly) {
-                taken.extend(through.into_iter().map(FlowPosition::index));
+                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
             }
             if is_root {
-                found.push(Computation { is_origin_root: true, ..computation });
+                computations.push(Computation { is_origin_root: true, ..computation });
             }
         }
-        found
+        computations
     }
 
     fn defines_scalar(&self, position: FlowPosition) -> bool {
-        self.values.flow.effects.definitions_at(position).iter().any(|one| one.kind == DefinitionKind::Assigned)
+        self.values
+            .flow
+            .effects
+            .definitions_at(position)
+            .iter()
+            .any(|definition| definition.kind == DefinitionKind::Assigned)
     }
 
     /// Returns whether an assignment stores a literal and nothing flows into its subscripts, as in `a(1:n, j) = 0`.

@@ -28,8 +28,8 @@ impl Reader<'_, '_> {
     ) -> SmallVec<[ReferenceDimension<'e>; 4]> {
         let context = self.context();
         let shapes = context.resolved.shapes(context.tree, context.statement, reference);
-        let mut found = SmallVec::new();
-        for (at, ((part, class), shape)) in reference.parts.iter().zip(classes).zip(shapes).enumerate() {
+        let mut dimensions = SmallVec::new();
+        for (part_index, ((part, class), shape)) in reference.parts.iter().zip(classes).zip(shapes).enumerate() {
             let rank = match class {
                 PartClass::Array { rank } => Some(*rank as usize),
                 PartClass::Unknown => None,
@@ -41,19 +41,19 @@ impl Reader<'_, '_> {
                 | PartClass::StructureConstructor
                 | PartClass::Constant => continue,
             };
-            let whole = |dimension| self.whole(reference, at, shape, dimension);
+            let default_start = |dimension| self.whole(reference, part_index, shape, dimension);
             let Some(list) = part.lists.first() else {
-                let of_whole = |dimension| DimensionKind::Section(whole(dimension), None);
+                let whole_section = |dimension| DimensionKind::Section(default_start(dimension), None);
                 let span = part.name.span;
-                found.extend(
-                    (0..rank.unwrap_or(0)).map(|dimension| ReferenceDimension { kind: of_whole(dimension), span }),
+                dimensions.extend(
+                    (0..rank.unwrap_or(0)).map(|dimension| ReferenceDimension { kind: whole_section(dimension), span }),
                 );
                 continue;
             };
             for (dimension, item) in list.items.iter().enumerate() {
                 let kind = match &item.value {
                     ArgumentValue::Section(section) if rank.is_some() => {
-                        DimensionKind::Section(self.start(section, whole(dimension)), Some(section))
+                        DimensionKind::Section(self.start(section, default_start(dimension)), Some(section))
                     }
                     ArgumentValue::Expression(index) if rank.is_some() && context.is_array(index) => {
                         DimensionKind::Vector(index)
@@ -64,10 +64,10 @@ impl Reader<'_, '_> {
                     | ArgumentValue::Omitted
                     | ArgumentValue::Multiple(_) => DimensionKind::Unknown(&item.value),
                 };
-                found.push(ReferenceDimension { kind, span: item.span });
+                dimensions.push(ReferenceDimension { kind, span: item.span });
             }
         }
-        found
+        dimensions
     }
 
     /// Returns the first index and stride of each array section in a reference, in order. The list is empty if the
@@ -83,34 +83,40 @@ impl Reader<'_, '_> {
         self.dimensions(reference, &classes).into_iter().filter_map(start).collect()
     }
 
-    fn start(&self, section: &Section, whole: Start) -> Start {
-        let written = section.lower.as_ref().map(|lower| self.evaluator.evaluate(lower));
+    fn start(&self, section: &Section, default_start: Start) -> Start {
+        let explicit_lower = section.lower.as_ref().map(|lower| self.evaluator.evaluate(lower));
         let stride = section.stride.as_ref().map(|stride| self.evaluator.evaluate(stride));
         let stride = stride.filter(|stride| !is_one(stride.as_slice()));
-        let is_forward =
-            |step: &Vec<Index>| matches!(step.as_slice(), [one] if one.form.as_constant().is_some_and(|step| step > 0));
-        match (written, &stride) {
+        let is_forward = |step: &Vec<Index>| matches!(step.as_slice(), [value] if value.form.as_constant().is_some_and(|step| step > 0));
+        match (explicit_lower, &stride) {
             (Some(lower), _) => Start { lower: Some(lower), is_whole: false, is_open: false, stride },
             // A section with only an upper bound is not aligned with whole dimensions.
-            (None, None) if section.upper.is_some() => Start { is_whole: whole.is_whole && !whole.is_open, ..whole },
-            (None, None) => whole,
-            (None, Some(step)) if is_forward(step) => Start { stride, ..whole },
+            (None, None) if section.upper.is_some() => {
+                Start { is_whole: default_start.is_whole && !default_start.is_open, ..default_start }
+            }
+            (None, None) => default_start,
+            (None, Some(step)) if is_forward(step) => Start { stride, ..default_start },
             // It may begin at the upper bound.
             (None, Some(_)) => Start { lower: None, is_whole: false, is_open: false, stride },
         }
     }
 
-    /// Returns the lower bound of a dimension for which no lower bound is written, as in `a` or `a(:)`. `at` is the
+    /// Returns the lower bound of a dimension for which no lower bound is written, as in `a` or `a(:)`. `part_index` is the
     /// index of the array among the parts of the reference.
-    fn whole(&self, reference: &Reference, at: usize, shape: Option<&Shape>, dimension: usize) -> Start {
+    fn whole(&self, reference: &Reference, part_index: usize, shape: Option<&Shape>, dimension: usize) -> Start {
         let bounds = self.evaluator.values.bounds;
-        let start = |lower, is_whole, is_open| Start { lower: Some(vec![lower]), is_whole, is_open, stride: None };
+        let start = |lower, is_whole_dimension, is_open| Start {
+            lower: Some(vec![lower]),
+            is_whole: is_whole_dimension,
+            is_open,
+            stride: None,
+        };
         let declared = shape.and_then(|shape| shape.bounds.get(dimension)).and_then(|bounds| bounds.lower);
         if let Some(lower) = declared {
             return start(Index::constant(lower), true, false);
         }
-        let parts = || Reference { parts: reference.parts[..=at].iter().cloned().collect() };
-        let array = match at + 1 == reference.parts.len() {
+        let parts = || Reference { parts: reference.parts[..=part_index].iter().cloned().collect() };
+        let array = match part_index + 1 == reference.parts.len() {
             true => Bounded::new(self.context(), reference),
             false => Bounded::new(self.context(), &parts()),
         };
@@ -139,7 +145,7 @@ impl Reader<'_, '_> {
         let values = self.evaluator.values;
         let unit = *context.tree.unit_of.get(statement)?;
         let mut bindings = Bindings::new();
-        let mut then: Vec<IndexAtom> = Vec::new();
+        let mut entry_atoms: Vec<IndexAtom> = Vec::new();
         walk_subexpressions(bound, &mut |inner| {
             let ExpressionKind::Reference(reference) = &inner.kind else { return };
             let Some(symbol) =
@@ -150,21 +156,21 @@ impl Reader<'_, '_> {
             let symbol = canonical(context.resolved, symbol);
             if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
                 let key = OpaqueKey::OnEntry(symbol, unit);
-                then.push(IndexAtom::Opaque(key.clone().into()));
+                entry_atoms.push(IndexAtom::Opaque(key.clone().into()));
                 bindings.insert(symbol, vec![Index::opaque(key, OpaqueDependencies::default())]);
             }
         });
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
         let values = evaluator.evaluate(bound);
-        let [one] = values.as_slice() else { return None };
-        let is_known = |atom: &IndexAtom| matches!(atom, IndexAtom::Variable(_)) || then.contains(atom);
-        one.form.atoms().all(is_known).then(|| one.clone())
+        let [value] = values.as_slice() else { return None };
+        let is_known = |atom: &IndexAtom| matches!(atom, IndexAtom::Variable(_)) || entry_atoms.contains(atom);
+        value.form.atoms().all(is_known).then(|| value.clone())
     }
 
     /// Converts an array section to a subscript, given its alignment with the left side.
     pub(super) fn section(
         &self,
-        written: Option<&Section>,
+        triplet: Option<&Section>,
         start: &Start,
         alignment: &Alignment,
         span: Span,
@@ -181,7 +187,7 @@ impl Reader<'_, '_> {
             Alignment::Reduced | Alignment::Unclear(_) if start.stride.is_some() => {
                 SubscriptKind::Other(Reason::StridedSection)
             }
-            Alignment::Reduced => self.run_over(written, start, span),
+            Alignment::Reduced => self.run_over(triplet, start, span),
             Alignment::Unclear(reason) if self.axes.is_empty() => SubscriptKind::Other(*reason),
             Alignment::Unclear(reason) => SubscriptKind::Unaligned(*reason),
         }
@@ -191,7 +197,7 @@ impl Reader<'_, '_> {
     /// `b(1:n) = a(2:n+1)`. `read` is first shifted by `shift` elements.
     fn offset(&self, left: &Start, read: &Start, shift: i64) -> Result<i64, Reason> {
         let single = |values: &Vec<Index>| match values.as_slice() {
-            [one] => Ok(one.clone()),
+            [value] => Ok(value.clone()),
             _ => Err(Reason::LoopVaryingIndex),
         };
         let strides = (&left.stride, &read.stride);
@@ -204,17 +210,17 @@ impl Reader<'_, '_> {
             Some(stride) if shift != 0 => single(stride)?.form.as_constant().ok_or(Reason::StridedSection)?,
             _ => 1,
         };
-        let moved = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
+        let displacement = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
         // Unknown lower bounds are assumed to be equal if both dimensions are whole, and otherwise to be 1.
         let is_usual = |start: &Start| start.is_whole && (start.is_open || start.lower.as_deref().is_some_and(is_one));
         let are_usual = is_usual(left) && is_usual(read);
         let (Some(from), Some(to)) = (&left.lower, &read.lower) else {
-            return if are_usual { Ok(moved) } else { Err(Reason::SymbolicOffset) };
+            return if are_usual { Ok(displacement) } else { Err(Reason::SymbolicOffset) };
         };
         let difference = single(to)?.plus(&single(from)?, -1).ok_or(Reason::NonNeighbourIndex)?;
         match difference.form.as_constant() {
-            Some(offset) => return offset.checked_add(moved).ok_or(Reason::NonNeighbourIndex),
-            None if are_usual => return Ok(moved),
+            Some(offset) => return offset.checked_add(displacement).ok_or(Reason::NonNeighbourIndex),
+            None if are_usual => return Ok(displacement),
             None => {}
         }
         let moves = difference.variables().any(|symbol| {
@@ -232,16 +238,16 @@ impl Reader<'_, '_> {
 
     /// Classifies a section whose elements are all read. A short section of known length is expanded into its indices,
     /// and any other section becomes an unknown fixed index.
-    fn run_over(&self, written: Option<&Section>, start: &Start, span: Span) -> SubscriptKind {
+    fn run_over(&self, triplet: Option<&Section>, start: &Start, span: Span) -> SubscriptKind {
         let context = self.context();
         let lower = start.lower.as_deref().filter(|_| !start.is_whole);
-        let upper = written.and_then(|section| section.upper.as_ref()).map(|upper| self.evaluator.evaluate(upper));
-        let mut inside = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
+        let upper = triplet.and_then(|section| section.upper.as_ref()).map(|upper| self.evaluator.evaluate(upper));
+        let mut dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
         for bound in lower.into_iter().flatten().chain(upper.iter().flatten()) {
-            inside.variables.extend(bound.variables());
-            inside.add(&bound.inside);
+            dependencies.variables.extend(bound.variables());
+            dependencies.add(&bound.inside);
         }
-        let moves = inside.variables.iter().any(|&symbol| self.evaluator.counts(symbol));
+        let moves = dependencies.variables.iter().any(|&symbol| self.evaluator.counts(symbol));
         if moves
             && start.stride.is_none()
             && let (Some([lower]), Some([upper])) = (lower, upper.as_deref())
@@ -249,13 +255,13 @@ impl Reader<'_, '_> {
         {
             return SubscriptKind::Window(elements);
         }
-        SubscriptKind::Index(vec![Index::opaque(OpaqueKey::Section(context.text(span)), inside)])
+        SubscriptKind::Index(vec![Index::opaque(OpaqueKey::Section(context.text(span)), dependencies)])
     }
 }
 
 /// Returns whether the only possible value of an index is 1.
 pub(super) fn is_one(values: &[Index]) -> bool {
-    matches!(values, [one] if one.form.as_constant() == Some(1))
+    matches!(values, [value] if value.form.as_constant() == Some(1))
 }
 
 /// Returns every index from `lower` to `upper`, or `None` unless the two bounds differ by a constant.

@@ -77,22 +77,25 @@ pub struct ArrayReference {
 
 /// Returns the names in a reference as the source spells them, such as `Grid%T`.
 pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String {
-    let mut spelt = String::new();
+    let mut designator = String::new();
     for part in parts {
-        if !spelt.is_empty() {
-            spelt.push('%');
+        if !designator.is_empty() {
+            designator.push('%');
         }
-        let written = context.tree.written_name(context.statement, part.name);
-        let text = written.or_else(|| spelt.is_empty().then(|| declared_spelling(context, part.name.name)).flatten());
-        spelt.push_str(text.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
+        let source_name = context.tree.written_name(context.statement, part.name);
+        let text =
+            source_name.or_else(|| designator.is_empty().then(|| declared_spelling(context, part.name.name)).flatten());
+        designator.push_str(text.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
     }
-    spelt
+    designator
 }
 
 /// Returns a name as its declaration in this file spells it. This is needed because the text of a macro expansion does
 /// not preserve letter case.
 fn declared_spelling<'t>(context: ExpressionContext<'t>, name: Name) -> Option<Cow<'t, str>> {
     let symbol = context.resolved.symbol(context.resolved.symbol_at(context.statement, name)?);
-    let written = context.tree.source.texts.bytes(symbol.declared?);
-    written.eq_ignore_ascii_case(context.tree.names.text(name).as_bytes()).then(|| String::from_utf8_lossy(written))
+    let source_name = context.tree.source.texts.bytes(symbol.declared?);
+    source_name
+        .eq_ignore_ascii_case(context.tree.names.text(name).as_bytes())
+        .then(|| String::from_utf8_lossy(source_name))
 }

@@ -83,8 +83,8 @@ impl<'t> Functions<'t> {
     }
 
     fn effects_knowing(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
-        let known = KnownProcedures { changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
-        self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known))
+        let known_procedures = KnownProcedures { changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
+        self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known_procedures))
     }
 
     /// Returns how a subroutine of this file affects its arguments. Returns `None` if its declarations already specify
@@ -92,29 +92,29 @@ impl<'t> Functions<'t> {
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
         let ProcedureLocation::Here(unit) = self.procedures.location(symbol)? else { return None };
         let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
-            let of = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
-            of.is_some_and(|of| of.shape.is_none() && of.intent.is_none() && !of.is_value)
+            let declaration = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
+            declaration.is_some_and(|dummy| dummy.shape.is_none() && dummy.intent.is_none() && !dummy.is_value)
         };
         if !self.dummies(unit)?.iter().any(is_open) {
             return None;
         }
         let summary = self.subroutine_summary(unit)?;
-        let described = summary.dummies.iter().zip(&summary.given).enumerate().map(|(at, (dummy, given))| {
-            let effect = match given {
+        let effects = summary.dummies.iter().zip(&summary.given).enumerate().map(|(position, (dummy, output))| {
+            let effect = match output {
                 OutputArgument::Nothing => ArgumentEffect::of_intent(Some(Intent::In)),
                 OutputArgument::Value(reads) if dummy.intent.is_none() => {
-                    ArgumentEffect { changes: true, kills: !reads.depends_on.contains(&at), reads: true }
+                    ArgumentEffect { changes: true, kills: !reads.depends_on.contains(&position), reads: true }
                 }
                 OutputArgument::Value(_) | OutputArgument::Unknown => ArgumentEffect::of_intent(dummy.intent),
             };
             (dummy.name.clone(), effect)
         });
-        Some(described.collect())
+        Some(effects.collect())
     }
 
-    /// Builds the analysis context of a procedure from its variable definitions and uses (`effects`), and calls `look`
+    /// Builds the analysis context of a procedure from its variable definitions and uses (`effects`), and calls `analyse`
     /// with that context.
-    fn inside<T>(&self, unit: UnitId, effects: Effects, look: impl FnOnce(&UnitContext<'_>) -> T) -> T {
+    fn inside<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
         let names_in_unparsed = relative::names_in_unparsed(tree, resolved, &flow);
@@ -128,7 +128,7 @@ impl<'t> Functions<'t> {
             summarises: true,
             memo: ScalarMemo::default(),
         };
-        look(&UnitContext::new(values, &names_in_unparsed, self))
+        analyse(&UnitContext::new(values, &names_in_unparsed, self))
     }
 
     fn summarise_subroutine(&self, unit: UnitId) -> Option<SubroutineReads> {
@@ -141,24 +141,27 @@ impl<'t> Functions<'t> {
                 (!effects.changes_anywhere(symbol?)).then_some(OutputArgument::Nothing)
             })
         };
-        let known: Vec<Option<OutputArgument>> = dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
-        let given = match effects {
-            Some(effects) if known.iter().any(Option::is_none) => self.given(unit, effects, &dummies, known),
-            _ => known.into_iter().flatten().collect(),
+        let known_outputs: Vec<Option<OutputArgument>> =
+            dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
+        let outputs = match effects {
+            Some(effects) if known_outputs.iter().any(Option::is_none) => {
+                self.given(unit, effects, &dummies, known_outputs)
+            }
+            _ => known_outputs.into_iter().flatten().collect(),
         };
-        Some(SubroutineReads { dummies: self.described_dummies(&dummies), given })
+        Some(SubroutineReads { dummies: self.described_dummies(&dummies), given: outputs })
     }
 
     /// Returns the value that a subroutine leaves in a dummy argument, if the argument's declaration alone determines
     /// it.
     fn given_as_declared(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
         let Some(symbol) = symbol else { return Some(OutputArgument::Unknown) };
-        let of = self.procedures.resolved.symbol(symbol);
-        let has_other_names = of.is_pointer || of.is_target || of.equivalenced || of.is_volatile;
-        if of.shape.is_some() || has_other_names || of.type_.is_none_or(|type_| type_.derived().is_some()) {
+        let dummy = self.procedures.resolved.symbol(symbol);
+        let has_other_names = dummy.is_pointer || dummy.is_target || dummy.equivalenced || dummy.is_volatile;
+        if dummy.shape.is_some() || has_other_names || dummy.type_.is_none_or(|type_| type_.derived().is_some()) {
             return Some(OutputArgument::Unknown);
         }
-        (of.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
+        (dummy.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
     }
 
     /// Returns the value that a subroutine leaves in each dummy argument. The body is searched only for the values that
@@ -168,14 +171,14 @@ impl<'t> Functions<'t> {
         unit: UnitId,
         effects: Effects,
         dummies: &[(Name, Option<SymbolId>)],
-        known: Vec<Option<OutputArgument>>,
+        known_outputs: Vec<Option<OutputArgument>>,
     ) -> Vec<OutputArgument> {
         // An internal procedure's assignments to host variables are not modelled.
         let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
         self.inside(unit, effects, |context| {
             let flow = context.values.flow;
             let mut search = FlowSearch::new(context);
-            let mut of_scalar = |symbol: SymbolId| {
+            let mut scalar_output = |symbol: SymbolId| {
                 let variable = flow.effects.variables.get(symbol, Vec::new()).filter(|_| !calls_internal);
                 let reads = variable.and_then(|variable| {
                     let roots = returns(context).map(|position| search.returned(position, variable));
@@ -183,13 +186,14 @@ impl<'t> Functions<'t> {
                 });
                 reads.map_or(OutputArgument::Unknown, OutputArgument::Value)
             };
-            let all = dummies.iter().zip(known);
-            all.map(|(&(_, symbol), known)| match (known, symbol) {
-                (Some(known), _) => known,
-                (None, Some(symbol)) => of_scalar(symbol),
-                (None, None) => OutputArgument::Unknown,
-            })
-            .collect()
+            let arguments = dummies.iter().zip(known_outputs);
+            arguments
+                .map(|(&(_, symbol), known_output)| match (known_output, symbol) {
+                    (Some(output), _) => output,
+                    (None, Some(symbol)) => scalar_output(symbol),
+                    (None, None) => OutputArgument::Unknown,
+                })
+                .collect()
         })
     }
 
@@ -232,7 +236,8 @@ impl<'t> Functions<'t> {
         let mut contributions: Vec<Contribution> = Vec::new();
         let mut entered: BTreeSet<VariableId> = BTreeSet::new();
         for root in roots {
-            let is_unclear = |one: &Contribution| !one.read.declared || one.is_passed_to_unknown;
+            let is_unclear =
+                |contribution: &Contribution| !contribution.read.declared || contribution.is_passed_to_unknown;
             if root.is_incomplete || root.has_unknown_call || !root.unparsed.is_empty() {
                 return None;
             }
@@ -243,15 +248,23 @@ impl<'t> Functions<'t> {
             entered.extend(root.entered);
         }
         // A read that flows to several returns counts once.
-        let mut met = FxHashSet::default();
-        contributions.retain(|one| met.insert((one.position, one.read.span, one.read.ordinal, one.read.array.clone())));
-        if limits::exceeds!(contributions.len(), READS) || contributions.iter().any(|one| self.is_own_array(unit, one))
+        let mut seen_reads = FxHashSet::default();
+        contributions.retain(|contribution| {
+            seen_reads.insert((
+                contribution.position,
+                contribution.read.span,
+                contribution.read.ordinal,
+                contribution.read.array.clone(),
+            ))
+        });
+        if limits::exceeds!(contributions.len(), READS)
+            || contributions.iter().any(|contribution| self.is_own_array(unit, contribution))
         {
             return None;
         }
         let position_of = |symbol: SymbolId| dummies.iter().position(|(_, dummy)| *dummy == Some(symbol));
         let mut reads: Vec<FunctionRead> =
-            contributions.iter().map(|one| read(&context.values, one, &position_of)).collect();
+            contributions.iter().map(|contribution| read(&context.values, contribution, &position_of)).collect();
         let variables = &context.values.flow.effects.variables;
         reads.extend(self.scalar_components(variables, &entered, &position_of));
         let depends_on = entered.iter().filter_map(|&variable| position_of(variables.symbol(variable)));
@@ -271,7 +284,7 @@ impl<'t> Functions<'t> {
         entered: &BTreeSet<VariableId>,
         position_of: &dyn Fn(SymbolId) -> Option<usize>,
     ) -> Vec<FunctionRead> {
-        let of_dummy = entered.iter().filter_map(|&variable| {
+        let component_reads = entered.iter().filter_map(|&variable| {
             let components = variables.components(variable);
             let position = position_of(variables.symbol(variable))?;
             let components: Vec<String> =
@@ -279,36 +292,36 @@ impl<'t> Functions<'t> {
             let base = FunctionArray::Dummy(position);
             (!components.is_empty()).then_some(FunctionRead { base, components, subscripts: Vec::new() })
         });
-        of_dummy.collect()
+        component_reads.collect()
     }
 
     /// Returns whether a read is from one of the function's local arrays, whose contents are not modelled.
     fn is_own_array(&self, unit: UnitId, contribution: &Contribution) -> bool {
-        let of = self.procedures.resolved.symbol(contribution.read.array.symbol);
-        self.procedures.is_local(unit, of) && !of.is_dummy
+        let array = self.procedures.resolved.symbol(contribution.read.array.symbol);
+        self.procedures.is_local(unit, array) && !array.is_dummy
     }
 
     /// Returns the names of the host and module scalars in `entered`, the set of variables whose values on entry a
     /// procedure uses.
     fn foreign_scalars(&self, unit: UnitId, variables: &Variables, entered: &BTreeSet<VariableId>) -> Vec<String> {
-        let used = entered.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
-        let foreign = used.filter(|of| !self.procedures.is_local(unit, of));
-        let names: BTreeSet<&str> = foreign.map(|of| self.procedures.tree.names.text(of.name)).collect();
+        let symbols = entered.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
+        let foreign = symbols.filter(|symbol| !self.procedures.is_local(unit, symbol));
+        let names: BTreeSet<&str> = foreign.map(|symbol| self.procedures.tree.names.text(symbol.name)).collect();
         names.into_iter().map(str::to_owned).collect()
     }
 
     fn dummy(&self, name: Name, symbol: Option<SymbolId>) -> FunctionDummy {
         let name = self.procedures.tree.names.text(name).to_owned();
         let intent = symbol.and_then(|symbol| {
-            let of = self.procedures.resolved.symbol(symbol);
-            if of.is_value { Some(Intent::In) } else { of.intent }
+            let dummy = self.procedures.resolved.symbol(symbol);
+            if dummy.is_value { Some(Intent::In) } else { dummy.intent }
         });
         let Some(shape) = symbol.and_then(|symbol| self.procedures.resolved.symbol(symbol).shape.as_ref()) else {
             return FunctionDummy { name, lower_bounds: Vec::new(), leading_extents: None, is_deferred: false, intent };
         };
         let is_deferred = symbol.is_some_and(|symbol| {
-            let of = self.procedures.resolved.symbol(symbol);
-            of.is_pointer || of.is_allocatable
+            let dummy = self.procedures.resolved.symbol(symbol);
+            dummy.is_pointer || dummy.is_allocatable
         });
         let lower = |dimension: usize| shape.bounds.get(dimension).and_then(|bounds| bounds.lower);
         let lower_bounds = (0..usize::from(shape.rank)).map(lower).collect();
@@ -325,22 +338,22 @@ pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -
     // The name of a non-local variable may mean something else in another file.
     let is_closed =
         |summary: &FunctionReads| summary.reads.iter().all(|read| matches!(read.base, FunctionArray::Dummy(_)));
-    let mut found = FileFunctions::default();
+    let mut summaries = FileFunctions::default();
     for (unit, module, name) in procedures.public_procedures() {
         let name = (module.map(text), text(name));
         if let Some(summary) = functions.summary(unit).filter(|summary| is_closed(summary)) {
-            found.functions.insert(name, summary);
+            summaries.functions.insert(name, summary);
         } else if let Some(summary) = functions.subroutine_summary(unit) {
             let mut summary = Arc::unwrap_or_clone(summary);
-            for given in &mut summary.given {
-                if matches!(given, OutputArgument::Value(reads) if !is_closed(reads)) {
-                    *given = OutputArgument::Unknown;
+            for output in &mut summary.given {
+                if matches!(output, OutputArgument::Value(reads) if !is_closed(reads)) {
+                    *output = OutputArgument::Unknown;
                 }
             }
-            found.subroutines.insert(name, Arc::new(summary));
+            summaries.subroutines.insert(name, Arc::new(summary));
         }
     }
-    found
+    summaries
 }
 
 /// Returns the positions at which a procedure returns.
@@ -361,13 +374,13 @@ fn read(
 ) -> FunctionRead {
     let array = &contribution.read.array;
     let name = |name: Name| values.tree.names.text(name).to_owned();
-    let of_value = |value: &Index| {
-        let found = index(values, contribution.position, value, position_of)?;
-        Ok(found.ok_or_else(|| value.form.clone()))
+    let translate_value = |value: &Index| {
+        let function_index = index(values, contribution.position, value, position_of)?;
+        Ok(function_index.ok_or_else(|| value.form.clone()))
     };
     let subscripts = contribution.read.subscripts.iter().map(|subscript| match &subscript.kind {
-        SubscriptKind::Index(values) => several(values.iter().map(of_value), false),
-        SubscriptKind::Window(values) => several(values.iter().map(of_value), true),
+        SubscriptKind::Index(values) => several(values.iter().map(translate_value), false),
+        SubscriptKind::Window(values) => several(values.iter().map(translate_value), true),
         SubscriptKind::Aligned { .. } => FunctionSubscript::Unclear(Reason::NonNeighbourIndex),
         SubscriptKind::Other(reason) | SubscriptKind::Unaligned(reason) => FunctionSubscript::Unclear(*reason),
     });
@@ -403,8 +416,8 @@ fn index(
     value: &Index,
     position_of: &dyn Fn(SymbolId) -> Option<usize>,
 ) -> Result<Option<FunctionIndex>, Reason> {
-    let depends = value.variables().any(|symbol| values.is_fixed_dummy(symbol));
-    if value.inside.calls || (depends && value.inside.indirect) {
+    let depends_on_dummy = value.variables().any(|symbol| values.is_fixed_dummy(symbol));
+    if value.inside.calls || (depends_on_dummy && value.inside.indirect) {
         return Err(Reason::IndirectIndex);
     }
     let is_counted = |symbol: SymbolId| values.is_counted(position, symbol);
@@ -415,7 +428,7 @@ fn index(
     if value.variables().any(|symbol| !is_counted(symbol) && !values.is_fixed_dummy(symbol)) {
         return Err(Reason::SymbolicOffset);
     }
-    if !depends && value.form.as_constant().is_none() {
+    if !depends_on_dummy && value.form.as_constant().is_none() {
         return Ok(None);
     }
     let dummy = |atom: &IndexAtom| match atom {

@@ -44,12 +44,12 @@ impl<'t> UnitContext<'t> {
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.
     pub(super) fn has_no_source(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
-        let of = resolved.symbol(symbol);
+        let variable = resolved.symbol(symbol);
         // A structure may have default initialisation from its type.
-        let is_structure = of.type_.is_some_and(|type_| type_.derived().is_some());
-        self.functions.procedures.is_local(flow.unit, of)
-            && !(of.is_dummy || of.in_common || of.is_saved || is_structure)
-            && !(of.equivalenced || of.is_target || of.is_volatile)
+        let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
+        self.functions.procedures.is_local(flow.unit, variable)
+            && !(variable.is_dummy || variable.in_common || variable.is_saved || is_structure)
+            && !(variable.equivalenced || variable.is_target || variable.is_volatile)
             && !self.with_source.get_or_init(|| self.variables_with_source()).contains(&symbol)
     }
 
@@ -57,15 +57,16 @@ impl<'t> UnitContext<'t> {
     /// function does not count.
     fn variables_with_source(&self) -> FxHashSet<SymbolId> {
         let ValueContext { tree, resolved, flow, .. } = self.values;
-        let definitions = flow.effects.definitions.iter().filter(|one| one.kind != DefinitionKind::Passed);
-        let mut found: FxHashSet<SymbolId> =
-            definitions.map(|one| flow.effects.variables.symbol(one.variable)).collect();
+        let definitions =
+            flow.effects.definitions.iter().filter(|definition| definition.kind != DefinitionKind::Passed);
+        let mut symbols: FxHashSet<SymbolId> =
+            definitions.map(|definition| flow.effects.variables.symbol(definition.variable)).collect();
         for &id in flow.statements.iter().filter(|&&id| matches!(tree.statements[id].kind, StatementKind::Data(_))) {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-                found.extend(reference.parts.first().and_then(|first| resolved.symbol_at(id, first.name.name)));
+                symbols.extend(reference.parts.first().and_then(|first| resolved.symbol_at(id, first.name.name)));
             });
         }
-        found
+        symbols
     }
 
     /// Counts one more inlined function reference or associate name, and returns whether the limit allows it.

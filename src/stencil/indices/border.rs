@@ -66,26 +66,26 @@ impl Evaluator<'_, '_> {
 
     /// Evaluates MIN or MAX as a clamped index: the argument that varies with a loop, if the others are fixed limits.
     fn extremum(&self, largest: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
-        let all: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
-        let (mut moving, others): (Vec<_>, Vec<_>) =
-            all.into_iter().partition(|values| values.iter().any(|value| self.moves(value)));
-        let at_border = !others.is_empty();
+        let argument_values: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
+        let (mut varying_arguments, fixed_arguments): (Vec<_>, Vec<_>) =
+            argument_values.into_iter().partition(|values| values.iter().any(|value| self.moves(value)));
+        let is_clamped = !fixed_arguments.is_empty();
         // A limit must be invariant in the loop.
-        if !others.iter().flatten().all(|other| self.values.is_invariant(self.position, other)) {
+        if !fixed_arguments.iter().flatten().all(|limit| self.values.is_invariant(self.position, limit)) {
             return None;
         }
-        let mut chosen = moving.pop()?;
-        for values in moving {
+        let mut chosen = varying_arguments.pop()?;
+        for values in varying_arguments {
             // Both vary, but one is always the smaller if they differ by a constant.
-            let ([one], [other]) = (chosen.as_slice(), values.as_slice()) else { return None };
-            if !one.form.has_same_terms(&other.form) {
+            let ([current], [candidate]) = (chosen.as_slice(), values.as_slice()) else { return None };
+            if !current.form.has_same_terms(&candidate.form) {
                 return None;
             }
-            if (other.form.constant_term() > one.form.constant_term()) == largest {
+            if (candidate.form.constant_term() > current.form.constant_term()) == largest {
                 chosen = values;
             }
         }
-        Some(computed(chosen, at_border))
+        Some(computed(chosen, is_clamped))
     }
 
     /// Returns whether a variable is the counter of an enclosing loop, or is a dummy argument that may receive a loop
@@ -103,9 +103,9 @@ impl Evaluator<'_, '_> {
 fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
     match modulus.terms().next() {
         Some((atom, coefficient)) => {
-            let there = value.form.coefficient(atom);
-            if there.checked_rem(coefficient)? == 0 {
-                let times = there.checked_div(coefficient)?.checked_neg()?;
+            let value_coefficient = value.form.coefficient(atom);
+            if value_coefficient.checked_rem(coefficient)? == 0 {
+                let times = value_coefficient.checked_div(coefficient)?.checked_neg()?;
                 value.form = value.form.checked_add_multiple(modulus, times)?;
             }
         }

@@ -23,9 +23,9 @@ pub(super) struct BoundCopies {
 impl BoundCopies {
     /// Finds the variables of a file that are assigned lower bounds, as in `lb = lbound(b)`.
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
-        let mut found = BoundCopies::default();
+        let mut result = BoundCopies::default();
         if !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Allocate { .. })) {
-            return found;
+            return result;
         }
         for (id, statement) in tree.statements.iter_enumerated() {
             let context = ExpressionContext { tree, resolved, statement: id };
@@ -33,17 +33,17 @@ impl BoundCopies {
                 && let Some(bounds) = Bounded::of_inquiries(context, value)
                 && let Some(holder) = holder(context, target)
             {
-                let known = found.copies.entry(holder).or_insert_with(|| Some(bounds.clone()));
-                if *known != Some(bounds) {
-                    *known = None;
+                let entry = result.copies.entry(holder).or_insert_with(|| Some(bounds.clone()));
+                if *entry != Some(bounds) {
+                    *entry = None;
                 }
-                found.changes.entry(holder.0).or_default().1 += 1;
+                result.changes.entry(holder.0).or_default().1 += 1;
             }
         }
-        if !found.copies.is_empty() {
-            found.count_changes(tree, resolved);
+        if !result.copies.is_empty() {
+            result.count_changes(tree, resolved);
         }
-        found
+        result
     }
 
     fn count_changes(&mut self, tree: &Tree, resolved: &Resolved) {
@@ -76,9 +76,9 @@ impl BoundCopies {
             return Some((array.clone(), (*dimension)?));
         }
         // The whole array of bounds.
-        let at = usize::try_from(element?.checked_sub(1)?).ok()?;
+        let dimension = usize::try_from(element?.checked_sub(1)?).ok()?;
         match self.copies.get(&(symbol, None)) {
-            Some(Some((array, None))) => Some((array.clone(), at)),
+            Some(Some((array, None))) => Some((array.clone(), dimension)),
             _ => None,
         }
     }
@@ -89,12 +89,13 @@ impl BoundCopies {
 fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<Holder> {
     let [part] = reference.parts.as_slice() else { return None };
     let symbol = context.resolved.symbol_at(context.statement, part.name.name)?;
-    let of = context.resolved.symbol(symbol);
-    if of.is_dummy || of.use_associated || of.in_common || of.equivalenced {
+    let variable = context.resolved.symbol(symbol);
+    if variable.is_dummy || variable.use_associated || variable.in_common || variable.equivalenced {
         return None;
     }
     // `lb(1)` counts from 1.
-    let begins_at_1 = of.shape.as_ref().is_none_or(|shape| shape.bounds.iter().all(|bounds| bounds.lower == Some(1)));
+    let begins_at_1 =
+        variable.shape.as_ref().is_none_or(|shape| shape.bounds.iter().all(|bounds| bounds.lower == Some(1)));
     match part.lists.as_slice() {
         [] => Some((symbol, None)),
         [list] if begins_at_1 => match list.items.as_slice() {

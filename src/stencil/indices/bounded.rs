@@ -51,11 +51,11 @@ impl Bounded {
         let symbol = canonical(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
         let mut path = String::new();
         let last = reference.parts.len() - 1;
-        for (at, part) in reference.parts.iter().enumerate() {
-            if at > 0 {
+        for (position, part) in reference.parts.iter().enumerate() {
+            if position > 0 {
                 path += &format!("%{}", context.tree.names.text(part.name.name));
             }
-            if at < last {
+            if position < last {
                 part.lists.iter().for_each(|list| path += &context.text(list.span));
             }
         }
@@ -66,10 +66,10 @@ impl Bounded {
     pub fn of_whole(context: ExpressionContext<'_>, expression: &Expression) -> Option<Self> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let is_whole = matches!(classes.last(), Some(PartClass::Array { .. }))
+        let is_whole_array = matches!(classes.last(), Some(PartClass::Array { .. }))
             && reference.parts.last().is_some_and(|part| part.lists.is_empty());
         let is_data = classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar));
-        if is_whole && is_data { Bounded::new(context, reference) } else { None }
+        if is_whole_array && is_data { Bounded::new(context, reference) } else { None }
     }
 
     /// Returns the array and dimension of an inquiry such as `lbound(b, 1)`.

@@ -60,13 +60,13 @@ impl<'t> LowerBounds<'t> {
     /// Collects the lower bounds of a file.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let copies = BoundCopies::new(tree, resolved);
-        let mut found = LowerBounds::default();
+        let mut lower_bounds = LowerBounds::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             let context = ExpressionContext { tree, resolved, statement: id };
-            found.note_statement(context, &copies, &statement.kind);
-            found.note_declarations(context, &statement.kind);
+            lower_bounds.note_statement(context, &copies, &statement.kind);
+            lower_bounds.note_declarations(context, &statement.kind);
         }
-        found
+        lower_bounds
     }
 
     fn note_statement(&mut self, context: ExpressionContext<'_>, copies: &BoundCopies, kind: &StatementKind) {
@@ -78,8 +78,8 @@ impl<'t> LowerBounds<'t> {
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                let given = bounds_of(context, copies, target);
-                self.note(context, target, given.or_else(|| bounds_of_target(context, value)));
+                let explicit_bounds = bounds_of(context, copies, target);
+                self.note(context, target, explicit_bounds.or_else(|| bounds_of_target(context, value)));
             }
             StatementKind::Assignment { target, value } => {
                 if let Some(key) = allocatable(context, target)
@@ -162,32 +162,35 @@ impl<'t> LowerBounds<'t> {
     }
 
     fn follow(&self, array: &Bounded, dimension: usize, depth: usize) -> LowerBound {
-        let named = |is_open| LowerBound::Named { key: array.bound(dimension), is_open };
+        let symbolic_bound = |is_open| LowerBound::Named { key: array.bound(dimension), is_open };
         let allocated = self.allocated.get(&array.key);
-        let Some(given) = allocated.or_else(|| self.assigned.get(&array.key)) else { return named(true) };
-        let mut found: Option<LowerBound> = None;
-        for bounds in given {
+        let Some(bound_lists) = allocated.or_else(|| self.assigned.get(&array.key)) else {
+            return symbolic_bound(true);
+        };
+        let mut common_bound: Option<LowerBound> = None;
+        for bounds in bound_lists {
             let bound = match bounds.get(dimension) {
                 Some(GivenBound::Known(lower)) => LowerBound::Known(*lower),
                 Some(GivenBound::Written(key)) => LowerBound::Named { key: key.clone(), is_open: false },
                 // An array that gets bounds several times may have had different ones when they were copied.
-                Some(GivenBound::Same(other, at))
-                    if depth > 0 && self.allocated.get(&other.key).is_none_or(|all| all.len() == 1) =>
+                Some(GivenBound::Same(source_array, source_dimension))
+                    if depth > 0
+                        && self.allocated.get(&source_array.key).is_none_or(|allocations| allocations.len() == 1) =>
                 {
-                    match self.follow(other, *at, depth - 1) {
+                    match self.follow(source_array, *source_dimension, depth - 1) {
                         LowerBound::Named { key, .. } => LowerBound::Named { key, is_open: false },
-                        known => known,
+                        known_bound => known_bound,
                     }
                 }
-                Some(GivenBound::Same(..)) | None => return named(false),
+                Some(GivenBound::Same(..)) | None => return symbolic_bound(false),
             };
-            if found.get_or_insert_with(|| bound.clone()) != &bound {
-                return named(false);
+            if common_bound.get_or_insert_with(|| bound.clone()) != &bound {
+                return symbolic_bound(false);
             }
         }
-        match found {
+        match common_bound {
             Some(bound) if bound == LowerBound::Known(1) || !self.otherwise.contains(&array.key) => bound,
-            _ => named(false),
+            _ => symbolic_bound(false),
         }
     }
 
@@ -275,8 +278,8 @@ fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Opti
     let shape = context.resolved.shapes(context.tree, context.statement, reference).last().copied().flatten();
     match reference.parts.last()?.lists.is_empty() {
         true if matches!(classes.last(), Some(PartClass::Array { .. })) => {
-            let known = |bounds: &camfort_semantics::names::Bounds| bounds.lower.map(GivenBound::Known);
-            shape?.bounds.iter().map(known).collect()
+            let known_lower_bound = |bounds: &camfort_semantics::names::Bounds| bounds.lower.map(GivenBound::Known);
+            shape?.bounds.iter().map(known_lower_bound).collect()
         }
         _ => Some(vec![GivenBound::Known(1); rank]),
     }
@@ -285,6 +288,7 @@ fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Opti
 /// Returns the local allocatable variable that is the whole left side of an assignment.
 fn allocatable(context: ExpressionContext<'_>, target: &Reference) -> Option<BoundedKey> {
     let symbol = context.resolved.symbol_at(context.statement, target.as_name()?.name)?;
-    let of = context.resolved.symbol(symbol);
-    (of.is_allocatable && !of.is_dummy && !of.use_associated).then(|| BoundedKey::new(context, target))?
+    let variable = context.resolved.symbol(symbol);
+    (variable.is_allocatable && !variable.is_dummy && !variable.use_associated)
+        .then(|| BoundedKey::new(context, target))?
 }

@@ -16,40 +16,40 @@ use super::index::{Index, IndexAtom, IndexSelection, combined};
 
 impl ValueContext<'_> {
     /// Returns the kind of condition (none, a test of a loop counter, or a test of data) under which execution passes
-    /// through `position` on its path to `used`.
-    pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> IndexSelection {
-        let (id, used) = (self.flow.statements[position], self.flow.statements[used]);
+    /// through `position` on its path to `use_position`.
+    pub fn selection(&self, position: FlowPosition, use_position: FlowPosition) -> IndexSelection {
+        let (id, use_statement) = (self.flow.statements[position], self.flow.statements[use_position]);
         let mut selection = self.selects_by(id, &[]);
-        let mut around = self.tree.construct_of[id];
-        while let Some(construct) = around {
-            let of = &self.tree.constructs[construct];
-            if of.headers.first().is_some_and(|&first| (first..=of.last).contains(&used)) {
+        let mut enclosing_construct = self.tree.construct_of[id];
+        while let Some(construct) = enclosing_construct {
+            let block = &self.tree.constructs[construct];
+            if block.headers.first().is_some_and(|&first| (first..=block.last).contains(&use_statement)) {
                 break;
             }
             selection = selection.max(self.branch(construct, id));
-            around = of.parent;
+            enclosing_construct = block.parent;
         }
         // Old code uses conditional forward jumps in place of IF blocks.
         let jumps = self.flow.control.jumps.all();
-        let over = jumps.iter().filter(|jump| jump.from < id && id < jump.to && jump.to <= used);
-        over.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
+        let bypassing_jumps = jumps.iter().filter(|jump| jump.from < id && id < jump.to && jump.to <= use_statement);
+        bypassing_jumps.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
     }
 
     /// Returns whether a branching statement tests a loop counter, data, or nothing. If the statement opens a branch,
     /// `headers` are the statements that open all branches of its construct.
     fn selects_by(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
-        let place = |value: &Expression| {
+        let selection_of = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
-            let tells = |evaluator: Evaluator<'_, '_>| {
+            let is_positional = |evaluator: Evaluator<'_, '_>| {
                 evaluator.evaluate(value).iter().all(|value| evaluator.selects_by_position(value))
             };
-            if evaluator.is_some_and(tells) { IndexSelection::Border } else { IndexSelection::Data }
+            if evaluator.is_some_and(is_positional) { IndexSelection::Border } else { IndexSelection::Data }
         };
         match &self.tree.statements[statement].kind {
             StatementKind::If { condition, .. }
             | StatementKind::IfThen(condition)
             | StatementKind::ElseIf(condition, _) => self.selects(statement, condition),
-            StatementKind::ArithmeticIf(value, _) | StatementKind::ComputedGoTo(_, value) => place(value),
+            StatementKind::ArithmeticIf(value, _) | StatementKind::ComputedGoTo(_, value) => selection_of(value),
             StatementKind::SelectCase(selector) => self.selects_case(statement, selector, headers),
             StatementKind::SelectType(_) | StatementKind::SelectRank(_) => IndexSelection::Data,
             declarative!()
@@ -164,18 +164,18 @@ impl Evaluator<'_, '_> {
 
     /// Returns whether a value depends on a loop's counter, and on nothing else that changes in that loop.
     fn selects_by_position(&self, value: &Index) -> bool {
-        let mut counted = self.values.flow.induction_variables(self.values.flow.loops.innermost(self.position));
-        let counted = counted.find(|(_, variable)| value.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 0);
+        let mut counters = self.values.flow.induction_variables(self.values.flow.loops.innermost(self.position));
+        let counter = counters.find(|(_, variable)| value.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 0);
         if value.inside.indirect {
             return false;
         }
-        let Some((id, variable)) = counted else {
+        let Some((id, variable)) = counter else {
             // A dummy argument may be a counter of the caller.
-            let is_place = value.variables().any(|symbol| self.values.is_fixed_dummy(symbol));
-            return is_place && !value.variables().any(|symbol| self.values.changes_in_unit(symbol));
+            let may_be_counter = value.variables().any(|symbol| self.values.is_fixed_dummy(symbol));
+            return may_be_counter && !value.variables().any(|symbol| self.values.changes_in_unit(symbol));
         };
-        let is_same = |symbol: SymbolId| symbol == variable.symbol || self.stays_in(id, symbol);
-        !value.inside.variables.contains(&variable.symbol) && value.variables().all(is_same)
+        let is_counter_or_invariant = |symbol: SymbolId| symbol == variable.symbol || self.stays_in(id, symbol);
+        !value.inside.variables.contains(&variable.symbol) && value.variables().all(is_counter_or_invariant)
     }
 
     /// Returns whether a variable is invariant in a loop.
@@ -184,7 +184,7 @@ impl Evaluator<'_, '_> {
             .values
             .flow
             .induction_variables(self.values.flow.loops.innermost(self.position))
-            .take_while(|&(other, _)| other != id)
+            .take_while(|&(loop_id, _)| loop_id != id)
             .any(|(_, variable)| variable.symbol == symbol);
         !is_counted_inside && !self.values.may_change(id, symbol)
     }

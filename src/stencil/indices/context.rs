@@ -54,8 +54,8 @@ impl<'t> ValueContext<'t> {
         self.definitions_at_most(index, usize::MAX).unwrap_or_default()
     }
 
-    /// Returns the definitions that reach the variable use with this index, or `None` if there are more than `most`.
-    pub(super) fn definitions_at_most(&self, index: usize, most: usize) -> Option<Vec<Reaching>> {
-        self.flow.reaching_at_most(index, most)
+    /// Returns the definitions that reach the variable use with this index, or `None` if there are more than `limit`.
+    pub(super) fn definitions_at_most(&self, index: usize, limit: usize) -> Option<Vec<Reaching>> {
+        self.flow.reaching_at_most(index, limit)
     }
 }

@@ -21,11 +21,11 @@ impl<'t> ValueContext<'t> {
             return Distance::new();
         }
         let loops = &self.flow.loops;
-        let used = self.flow.effects.uses[index].position;
+        let use_position = self.flow.effects.uses[index].position;
         let defined = self.flow.effects.definitions[reaching.definition].position;
         // The common loops that carry the value, innermost first.
-        let carrying = |&id: &LoopId| Some(id) != reaching.scope;
-        let carried = loops.chain(self.common_loop(used, defined)).take_while(carrying);
+        let is_carrying = |&id: &LoopId| Some(id) != reaching.scope;
+        let carried = loops.chain(self.common_loop(use_position, defined)).take_while(is_carrying);
         let mut distance: Distance = carried.map(|id| (id, None)).collect();
         while distance.last().is_some_and(|&(id, _)| !loops.loops[id].sequential) {
             distance.pop();
@@ -54,16 +54,16 @@ impl<'t> ValueContext<'t> {
     /// the value's age is unknown.
     fn kept_in(&self, index: usize, reaching: Reaching) -> impl Iterator<Item = LoopId> + use<'_, 't> {
         let flow = self.flow;
-        let used = flow.effects.uses[index];
+        let usage = flow.effects.uses[index];
         let defined = flow.effects.definitions[reaching.definition].position;
         let is_direct =
             flow.values.of_use[index].is_none_or(|value| matches!(flow.values.all[value], SsaValue::Defined(_)));
-        let within = reaching.scope.filter(|_| !is_direct);
-        flow.loops.chain(within).filter(move |&id| {
+        let innermost_loop = reaching.scope.filter(|_| !is_direct);
+        flow.loops.chain(innermost_loop).filter(move |&id| {
             let header = *flow.positions_of(id).start();
             flow.loops.loops[id].sequential
-                && self.is_way_without(id, used.variable, header, used.position)
-                && self.is_way_without(id, used.variable, defined, header)
+                && self.is_way_without(id, usage.variable, header, usage.position)
+                && self.is_way_without(id, usage.variable, defined, header)
         })
     }
 }

@@ -110,17 +110,17 @@ impl<'a, 't> Evaluator<'a, 't> {
         &self,
         cases: impl Iterator<Item = (&'e Expression, IndexSelection)>,
     ) -> Option<Vec<Index>> {
-        let mut found = Vec::new();
+        let mut values = Vec::new();
         for (case, selection) in cases {
             for mut value in self.linear(case)? {
                 value.derivation.is_computed = true;
                 value.derivation.selection = value.derivation.selection.max(selection);
-                if !found.contains(&value) {
-                    found.push(value);
+                if !values.contains(&value) {
+                    values.push(value);
                 }
             }
         }
-        (found.len() <= VALUES).then_some(found)
+        (values.len() <= VALUES).then_some(values)
     }
 
     /// Returns the value of an expression if it is constant, and otherwise the whole expression as one opaque atom.
@@ -192,7 +192,7 @@ impl<'a, 't> Evaluator<'a, 't> {
 
     /// Returns an expression as a single opaque atom, which is identified by its text and not analysed further.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
-        let mut inside = OpaqueDependencies::default();
+        let mut dependencies = OpaqueDependencies::default();
         let mut replaced: BTreeSet<SymbolId> = BTreeSet::new();
         let mut settled: Vec<Span> = Vec::new();
         walk_subexpressions(expression, &mut |inner| {
@@ -203,7 +203,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             if self.context.constant(inner).is_some() || self.context.is_inquiry(reference) {
                 settled.push(inner.span);
             } else {
-                self.note_reference(reference, &mut inside, &mut replaced);
+                self.note_reference(reference, &mut dependencies, &mut replaced);
             }
         });
         // The same text is a different index if its variables have different values.
@@ -211,8 +211,8 @@ impl<'a, 't> Evaluator<'a, 't> {
         for symbol in replaced {
             let values = self.variable(symbol).unwrap_or_default();
             values.iter().for_each(|value| {
-                inside.variables.extend(value.variables());
-                inside.add(&value.inside);
+                dependencies.variables.extend(value.variables());
+                dependencies.add(&value.inside);
             });
             let forms: Vec<IndexSum> = values.into_iter().map(|value| value.form).collect();
             let is_large = limits::exceeds!(opaque::size(&forms), MAX_REPLACED_SIZE);
@@ -221,13 +221,13 @@ impl<'a, 't> Evaluator<'a, 't> {
                 if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(forms) },
             ));
         }
-        vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), meanings), inside)]
+        vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), meanings), dependencies)]
     }
 
     fn note_reference(
         &self,
         reference: &Reference,
-        inside: &mut OpaqueDependencies,
+        dependencies: &mut OpaqueDependencies,
         replaced: &mut BTreeSet<SymbolId>,
     ) {
         let Some(first) = reference.parts.first() else { return };
@@ -235,23 +235,23 @@ impl<'a, 't> Evaluator<'a, 't> {
         for class in self.context.resolved.classify(self.context.tree, self.context.statement, reference) {
             match class {
                 PartClass::Array { .. } => {
-                    inside.indirect = true;
-                    inside.arrays.insert(symbol);
+                    dependencies.indirect = true;
+                    dependencies.arrays.insert(symbol);
                 }
                 PartClass::Function | PartClass::StatementFunction => {
-                    inside.indirect = true;
-                    inside.calls = true;
+                    dependencies.indirect = true;
+                    dependencies.calls = true;
                 }
                 PartClass::Unknown if reference.parts.iter().any(|part| !part.lists.is_empty()) => {
-                    inside.indirect = true;
-                    inside.calls = true;
+                    dependencies.indirect = true;
+                    dependencies.calls = true;
                 }
                 PartClass::Scalar | PartClass::Substring | PartClass::Unknown => {
                     let is_name = reference.parts.len() == 1;
                     if is_name && self.variable(symbol).is_some() {
                         replaced.insert(symbol);
                     } else {
-                        inside.variables.insert(symbol);
+                        dependencies.variables.insert(symbol);
                     }
                 }
                 PartClass::Intrinsic | PartClass::StructureConstructor | PartClass::Constant => {}

@@ -119,8 +119,8 @@ impl Index {
     }
 
     /// Creates an index that is a single opaque atom.
-    pub fn opaque(key: OpaqueKey, inside: OpaqueDependencies) -> Self {
-        Index { form: Affine::atom(IndexAtom::Opaque(Arc::new(key))), inside, ..Index::default() }
+    pub fn opaque(key: OpaqueKey, dependencies: OpaqueDependencies) -> Self {
+        Index { form: Affine::atom(IndexAtom::Opaque(Arc::new(key))), inside: dependencies, ..Index::default() }
     }
 
     /// Returns every scalar variable in the index, including those inside opaque atoms.
@@ -161,23 +161,23 @@ impl OpaqueDependencies {
 /// Returns all sums of a left value and `factor` times a right value. If both sides have several values, the values
 /// must originate in the same basic blocks, and only values from the same block are added.
 pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Index>> {
-    if let ([one], [other]) = (left, right) {
-        return Some(vec![one.plus(other, factor)?]);
+    if let ([left_value], [right_value]) = (left, right) {
+        return Some(vec![left_value.plus(right_value, factor)?]);
     }
     let origins = |values: &[Index]| values.iter().map(|value| value.derivation.origin).collect::<Vec<_>>();
     let is_paired = are_paired(&origins(left), &origins(right))?;
-    let mut found: Vec<Index> = Vec::new();
-    for one in left {
-        for other in right {
-            if !is_paired || one.derivation.origin == other.derivation.origin {
-                let sum = one.plus(other, factor)?;
-                if !found.contains(&sum) {
-                    found.push(sum);
+    let mut sums: Vec<Index> = Vec::new();
+    for left_value in left {
+        for right_value in right {
+            if !is_paired || left_value.derivation.origin == right_value.derivation.origin {
+                let sum = left_value.plus(right_value, factor)?;
+                if !sums.contains(&sum) {
+                    sums.push(sum);
                 }
             }
         }
     }
-    (!limits::exceeds!(found.len(), VALUES)).then_some(found)
+    (!limits::exceeds!(sums.len(), VALUES)).then_some(sums)
 }
 
 /// Returns whether the values of two indices can be paired by the basic block in which they originate. The result is
@@ -187,16 +187,17 @@ pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option
         return Some(false);
     }
     let distinct = |origins: &[Option<BlockId>]| origins.iter().copied().collect::<Option<BTreeSet<BlockId>>>();
-    let (ours, theirs) = (distinct(left)?, distinct(right)?);
-    (ours == theirs && ours.len() == left.len() && ours.len() == right.len()).then_some(true)
+    let (left_origins, right_origins) = (distinct(left)?, distinct(right)?);
+    (left_origins == right_origins && left_origins.len() == left.len() && left_origins.len() == right.len())
+        .then_some(true)
 }
 
-/// Marks index values as derived, which means that they differ from the source text. `at_border` also marks them as
+/// Marks index values as derived, which means that they differ from the source text. `is_at_border` also marks them as
 /// values of a periodic or clamped index.
-pub fn computed(mut values: Vec<Index>, at_border: bool) -> Vec<Index> {
+pub fn computed(mut values: Vec<Index>, is_at_border: bool) -> Vec<Index> {
     for value in &mut values {
         value.derivation =
-            Derivation { is_computed: true, at_border: at_border || value.derivation.at_border, ..value.derivation };
+            Derivation { is_computed: true, at_border: is_at_border || value.derivation.at_border, ..value.derivation };
     }
     values
 }

@@ -17,18 +17,18 @@ use super::index::{IndexAtom, IndexSum, combined};
 impl ValueContext<'_> {
     /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching
     /// `definitions` overwrites that value.
-    pub fn overwriting_loops(&self, used: FlowPosition, definitions: &[Reaching]) -> Vec<LoopId> {
+    pub fn overwriting_loops(&self, use_position: FlowPosition, definitions: &[Reaching]) -> Vec<LoopId> {
         let overwrites = |reaching: &Reaching| {
             let definition = self.flow.effects.definitions[reaching.definition];
             let position = definition.position;
-            if definition.kind != DefinitionKind::Assigned || position >= used {
+            if definition.kind != DefinitionKind::Assigned || position >= use_position {
                 return None;
             }
             let id = self.flow.loops.innermost(position)?;
-            let known = self.memo.executed_until.borrow().get(&position).copied();
-            let last = known.unwrap_or_else(|| self.executed_until(id, position));
+            let cached_statement = self.memo.executed_until.borrow().get(&position).copied();
+            let last = cached_statement.unwrap_or_else(|| self.executed_until(id, position));
             self.memo.executed_until.borrow_mut().insert(position, last);
-            (self.flow.statements[used] <= last?).then_some(id)
+            (self.flow.statements[use_position] <= last?).then_some(id)
         };
         definitions.iter().filter_map(overwrites).collect()
     }
@@ -46,9 +46,12 @@ impl ValueContext<'_> {
         };
         let mut construct = &self.tree.constructs[self.tree.construct_of[assignment]?];
         while construct.kind == ConstructKind::If {
-            let (before, _) = construct.headers.split_at(construct.headers.partition_point(|&at| at < assignment));
-            let (&own, earlier) = before.split_last()?;
-            if self.is_taken(id, own) != Some(true) || earlier.iter().any(|&at| self.is_taken(id, at) != Some(false)) {
+            let (before, _) =
+                construct.headers.split_at(construct.headers.partition_point(|&header| header < assignment));
+            let (&own_header, earlier) = before.split_last()?;
+            if self.is_taken(id, own_header) != Some(true)
+                || earlier.iter().any(|&header| self.is_taken(id, header) != Some(false))
+            {
                 break;
             }
             guard = before.first().copied();
@@ -56,13 +59,13 @@ impl ValueContext<'_> {
         }
         let guard = guard?;
         let end_of_block = construct.branch_end(assignment);
-        let kind_of = |at: usize| self.tree.statements[StatementId::new(at)].kind.executed();
+        let kind_of = |index: usize| self.tree.statements[StatementId::new(index)].kind.executed();
         // An EXIT can leave an IF construct before the assignment, and a label after it can be the target of a jump.
-        if (guard.index()..assignment.index()).any(|at| matches!(kind_of(at), StatementKind::Exit(Some(_)))) {
+        if (guard.index()..assignment.index()).any(|index| matches!(kind_of(index), StatementKind::Exit(Some(_)))) {
             return None;
         }
         let after = (assignment.index() + 1..=end_of_block.index()).map(StatementId::new);
-        after.take_while(|&at| self.tree.statements[at].label.is_none()).last()
+        after.take_while(|&statement| self.tree.statements[statement].label.is_none()).last()
     }
 
     /// Returns whether the condition of an IF, ELSE IF or ELSE holds in the iterations of a loop after the first.
@@ -91,7 +94,7 @@ impl Evaluator<'_, '_> {
         };
         let (operator, right) = operations.rest.first()?;
         let accepts: fn(Ordering) -> bool = match operator {
-            _ if operations.rest.iter().any(|(other, _)| other != operator) => return None,
+            _ if operations.rest.iter().any(|(next_operator, _)| next_operator != operator) => return None,
             BinaryOperator::And | BinaryOperator::Or => {
                 let decisive = *operator == BinaryOperator::Or;
                 let values: Vec<_> = operations.operands().map(|operand| self.truth_after_first(id, operand)).collect();
@@ -108,8 +111,9 @@ impl Evaluator<'_, '_> {
         };
         let (second, slope) = self.difference_in_second_iteration(id, &operations.first, right)?;
         // The difference moves away from 0 in the direction of the slope, or else its sign changes on the way.
-        let (now, later) = (second.cmp(&0), slope.cmp(&0));
-        (now != later.reverse() && accepts(now) == accepts(later)).then_some(accepts(later))
+        let (second_sign, later_sign) = (second.cmp(&0), slope.cmp(&0));
+        (second_sign != later_sign.reverse() && accepts(second_sign) == accepts(later_sign))
+            .then_some(accepts(later_sign))
     }
 
     /// Returns `left - right` in the second iteration of a loop and the change of that difference per iteration, if

@@ -28,8 +28,10 @@ impl Evaluator<'_, '_> {
 impl ValueContext<'_> {
     /// Returns whether a loop's variable provably takes at most `size` consecutive values.
     fn spans_at_most(&self, id: LoopId, symbol: SymbolId, size: &Index) -> bool {
-        let of = &self.flow.loops.loops[id];
-        let Some(variable) = of.variables.iter().find(|variable| variable.symbol == symbol) else { return false };
+        let flow_loop = &self.flow.loops.loops[id];
+        let Some(variable) = flow_loop.variables.iter().find(|variable| variable.symbol == symbol) else {
+            return false;
+        };
         let Some((first, last)) = self.bounds_of(id, symbol) else { return false };
         let (lowest, highest) = match variable.step {
             Some(step) if step > 0 => (first, last),
@@ -43,15 +45,15 @@ impl ValueContext<'_> {
     /// Returns the first and the last value of a loop's variable.
     #[expect(clippy::wildcard_enum_match_arm, reason = "of any other loop no bounds are known")]
     pub(super) fn bounds_of(&self, id: LoopId, symbol: SymbolId) -> Option<(Index, Index)> {
-        let of = &self.flow.loops.loops[id];
-        let (lower, upper) = match &self.tree.statements[of.header].kind {
+        let flow_loop = &self.flow.loops.loops[id];
+        let (lower, upper) = match &self.tree.statements[flow_loop.header].kind {
             StatementKind::Do { control: DoControl::Counted { lower, upper, .. }, .. } => (&**lower, &**upper),
             StatementKind::Do { control: DoControl::Concurrent(header), .. }
             | StatementKind::ForallConstruct(header)
             | StatementKind::Forall { header, .. } => self.bounds_in(id, header, symbol)?,
             _ => return None,
         };
-        let evaluator = Evaluator::new(self, of.first);
+        let evaluator = Evaluator::new(self, flow_loop.first);
         let value = |bound: &Expression| {
             let mut values = evaluator.evaluate(bound);
             values.pop().filter(|_| values.is_empty())
@@ -65,55 +67,57 @@ impl ValueContext<'_> {
         header: &'h ConcurrentHeader,
         symbol: SymbolId,
     ) -> Option<(&'h Expression, &'h Expression)> {
-        let at = self.flow.loops.loops[id].variables.iter().position(|variable| variable.symbol == symbol)?;
-        let control = header.controls.get(at)?;
+        let index = self.flow.loops.loops[id].variables.iter().position(|variable| variable.symbol == symbol)?;
+        let control = header.controls.get(index)?;
         Some((&control.lower, &control.upper))
     }
 
-    /// Returns whether a loop divides an expression that contains its counter by `by`, as in `(i - 1) / n`.
-    fn is_divided(&self, id: LoopId, symbol: SymbolId, by: &IndexSum) -> bool {
+    /// Returns whether a loop divides an expression that contains its counter by `divisor`, as in `(i - 1) / n`.
+    fn is_divided(&self, id: LoopId, symbol: SymbolId, divisor: &IndexSum) -> bool {
         if !self.memo.divisors.borrow().contains_key(&(id, symbol)) {
             // A recursive query finds no divisors.
             self.memo.divisors.borrow_mut().insert((id, symbol), Vec::new());
             let divisors = self.divisors(id, symbol);
             self.memo.divisors.borrow_mut().insert((id, symbol), divisors);
         }
-        self.memo.divisors.borrow().get(&(id, symbol)).is_some_and(|divisors| divisors.contains(by))
+        self.memo.divisors.borrow().get(&(id, symbol)).is_some_and(|divisors| divisors.contains(divisor))
     }
 
     /// Returns the divisors of the expressions in a loop that contain the loop's counter, such as `n` in `(i - 1) / n`.
     fn divisors(&self, id: LoopId, symbol: SymbolId) -> Vec<IndexSum> {
-        let mut found = Vec::new();
+        let mut divisors = Vec::new();
         let positions = self.flow.positions_of(id);
-        for (position, &statement) in self.flow.statements.iter_enumerated().filter(|(at, _)| positions.contains(at)) {
+        for (position, &statement) in
+            self.flow.statements.iter_enumerated().filter(|(position, _)| positions.contains(position))
+        {
             let evaluator = Evaluator::new(self, position);
             let mut note = |expression: &Expression| {
                 let ExpressionKind::Binary(operations) = &expression.kind else { return };
-                for (at, (operator, divisor)) in operations.rest.iter().enumerate() {
-                    let mut divided = operations.operands().take(at + 1);
+                for (index, (operator, divisor)) in operations.rest.iter().enumerate() {
+                    let mut divided = operations.operands().take(index + 1);
                     if *operator == BinaryOperator::Divide
                         && divided.any(|operand| self.names(statement, operand, symbol))
                     {
-                        found.extend(evaluator.evaluate(divisor).into_iter().map(|value| value.form));
+                        divisors.extend(evaluator.evaluate(divisor).into_iter().map(|value| value.form));
                     }
                 }
             };
             walk_expressions(&self.tree.names, &self.tree.statements[statement].kind, &mut note);
         }
-        found
+        divisors
     }
 
     /// Whether an expression names a variable.
     fn names(&self, statement: StatementId, expression: &Expression, symbol: SymbolId) -> bool {
-        let mut found = false;
+        let mut is_mentioned = false;
         walk_subexpressions(expression, &mut |inner| {
             if let ExpressionKind::Reference(reference) = &inner.kind
                 && let Some(name) = reference.as_name()
-                && let Some(named) = self.resolved.symbol_at(statement, name.name)
+                && let Some(referenced_symbol) = self.resolved.symbol_at(statement, name.name)
             {
-                found |= canonical(self.resolved, named) == symbol;
+                is_mentioned |= canonical(self.resolved, referenced_symbol) == symbol;
             }
         });
-        found
+        is_mentioned
     }
 }

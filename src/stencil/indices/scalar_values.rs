@@ -42,8 +42,8 @@ impl ValueContext<'_> {
 
     /// Returns the loop around a position whose counter is the given variable.
     pub(super) fn loop_of(&self, position: FlowPosition, symbol: SymbolId) -> Option<LoopId> {
-        let mut counted = self.flow.induction_variables(self.flow.loops.innermost(position));
-        counted.find(|(_, variable)| variable.symbol == symbol).map(|(id, _)| id)
+        let mut counters = self.flow.induction_variables(self.flow.loops.innermost(position));
+        counters.find(|(_, variable)| variable.symbol == symbol).map(|(id, _)| id)
     }
 
     /// Whether a variable is an integer.
@@ -75,8 +75,8 @@ impl ValueContext<'_> {
     /// Returns whether a path within one iteration leads from one position to another without certainly defining a
     /// scalar.
     pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
-        let mut ways = self.memo.ways.borrow_mut();
-        *ways.entry((id, variable, from, to)).or_insert_with(|| self.flow.is_way_without(id, variable, from, to))
+        let mut cache = self.memo.ways.borrow_mut();
+        *cache.entry((id, variable, from, to)).or_insert_with(|| self.flow.is_way_without(id, variable, from, to))
     }
 
     /// Returns the values of a scalar at a position, if it varies and all its values are known.
@@ -85,23 +85,23 @@ impl ValueContext<'_> {
             return None;
         }
         let symbol = canonical(self.resolved, symbol);
-        let of = self.resolved.symbol(symbol);
-        let is_associated = matches!(of.kind, SymbolKind::AssociateName { .. });
-        let may_be_index = of.shape.is_none() && (is_associated || self.is_integer(symbol));
+        let variable = self.resolved.symbol(symbol);
+        let is_associated = matches!(variable.kind, SymbolKind::AssociateName { .. });
+        let may_be_index = variable.shape.is_none() && (is_associated || self.is_integer(symbol));
         if !may_be_index || self.is_counted(position, symbol) {
             return None;
         }
         let extent = self.extent(position)?;
         let key = (position, symbol);
-        if let Some(known) = self.memo.known.borrow().get(&key) {
-            return known.clone();
+        if let Some(cached_values) = self.memo.known.borrow().get(&key) {
+            return cached_values.clone();
         }
         if !is_associated && (!self.changes(extent, symbol) || self.changes_unseen(extent, symbol)) {
             return None;
         }
-        let asked = self.memo.asked.get() + 1;
-        self.memo.asked.set(asked);
-        if limits::exceeds!(asked, QUESTIONS) || limits::exceeds!(self.memo.in_progress.borrow().len(), DEPTH) {
+        let query_count = self.memo.asked.get() + 1;
+        self.memo.asked.set(query_count);
+        if limits::exceeds!(query_count, QUESTIONS) || limits::exceeds!(self.memo.in_progress.borrow().len(), DEPTH) {
             self.memo.cut.borrow_mut().extend(self.memo.in_progress.borrow().iter());
             return None;
         }
@@ -109,47 +109,47 @@ impl ValueContext<'_> {
             // The variable depends on itself.
             return None;
         }
-        let found =
+        let values =
             if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
         self.memo.in_progress.borrow_mut().remove(&key);
-        let found: Option<Rc<[Index]>> = found.map(Rc::from);
+        let values: Option<Rc<[Index]>> = values.map(Rc::from);
         // Cache incomplete results too, or a forking chain would use the whole budget. They are valid only for the
         // current query, because a direct query may get further.
-        let mut known = self.memo.known.borrow_mut();
+        let mut cache = self.memo.known.borrow_mut();
         if self.memo.in_progress.borrow().is_empty() {
-            self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(known.remove(&cut)));
+            self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(cache.remove(&cut)));
         }
-        known.insert(key, found.clone());
-        found
+        cache.insert(key, values.clone());
+        values
     }
 
     /// Returns the values of an associate name whose selector is an expression. The selector is evaluated at the start
     /// of the construct.
-    fn selected(&self, used: FlowPosition, symbol: SymbolId) -> Option<Vec<Index>> {
+    fn selected(&self, use_position: FlowPosition, symbol: SymbolId) -> Option<Vec<Index>> {
         let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
         let position = self.flow.position(statement)?;
         let values = Evaluator::new(self, position).evaluate(selector);
         let values = computed(values, false);
-        values.iter().all(|value| self.is_settled(used, position, value)).then_some(values)
+        values.iter().all(|value| self.is_settled(use_position, position, value)).then_some(values)
     }
 
     /// Returns the values that the reaching assignments give to a scalar at a position.
     fn defined(&self, position: FlowPosition, symbol: SymbolId, extent: LoopOrUnit) -> Option<Vec<Index>> {
         let variable = self.flow.effects.variables.get(symbol, Vec::new())?;
         let mut uses = self.flow.uses_at(position);
-        let used = uses.find(|&index| self.flow.effects.uses[index].variable == variable)?;
+        let use_index = uses.find(|&index| self.flow.effects.uses[index].variable == variable)?;
         if self.may_change_first(position, variable) {
             return None;
         }
-        let reaching = self.definitions_at_most(used, VALUES)?;
-        let mut found: Vec<Index> = Vec::new();
-        for &one in &reaching {
-            let defined = self.flow.effects.definitions[one.definition].position;
-            let distance = self.surest_distance(used, one);
+        let reaching = self.definitions_at_most(use_index, VALUES)?;
+        let mut values: Vec<Index> = Vec::new();
+        for &reaching_definition in &reaching {
+            let defined = self.flow.effects.definitions[reaching_definition.definition].position;
+            let distance = self.surest_distance(use_index, reaching_definition);
             let is_same_execution = distance.is_empty() && self.is_inside_loop_of(position, defined);
             let is_one_of_several = reaching.len() > 1;
             let selection = if is_one_of_several { self.selection(defined, position) } else { IndexSelection::Always };
-            for mut value in self.assigned(position, symbol, one, &distance, extent)? {
+            for mut value in self.assigned(position, symbol, reaching_definition, &distance, extent)? {
                 if !is_same_execution {
                     // The origin of an earlier value does not pair it with other values.
                     value.derivation.origin = None;
@@ -157,19 +157,19 @@ impl ValueContext<'_> {
                     value.derivation.origin = Some(self.flow.control.block_of[defined]);
                 }
                 value.derivation.selection = value.derivation.selection.max(selection);
-                if !found.contains(&value) {
-                    found.push(value);
+                if !values.contains(&value) {
+                    values.push(value);
                 }
             }
         }
-        (!found.is_empty()).then(|| without_wraps(found))
+        (!values.is_empty()).then(|| without_wraps(values))
     }
 
     /// Returns whether the innermost loop around a definition also encloses the use, so that the value was not carried
     /// out of a loop.
     fn is_inside_loop_of(&self, position: FlowPosition, defined: FlowPosition) -> bool {
-        let around = self.flow.loops.innermost(defined);
-        around.is_none() || self.common_loop(position, defined) == around
+        let enclosing_loop = self.flow.loops.innermost(defined);
+        enclosing_loop.is_none() || self.common_loop(position, defined) == enclosing_loop
     }
 
     /// Whether the condition of a one-line IF may change a variable before its action uses it.
@@ -180,8 +180,9 @@ impl ValueContext<'_> {
             StatementKind::If { .. } | StatementKind::Where { .. } | StatementKind::Forall { .. }
         );
         is_conditional
-            && self.flow.effects.definitions_at(position).iter().any(|one| {
-                one.variable == variable && matches!(one.kind, DefinitionKind::Passed | DefinitionKind::Other)
+            && self.flow.effects.definitions_at(position).iter().any(|definition| {
+                definition.variable == variable
+                    && matches!(definition.kind, DefinitionKind::Passed | DefinitionKind::Other)
             })
     }
 
@@ -239,8 +240,8 @@ impl ValueContext<'_> {
     /// Returns whether a value is invariant in all loops around a position.
     pub fn is_invariant(&self, position: FlowPosition, value: &Index) -> bool {
         let Some(extent) = self.extent(position) else { return true };
-        let mut named = value.variables().chain(value.inside.arrays.iter().copied());
-        !value.inside.calls && !named.any(|symbol| self.changes(extent, symbol))
+        let mut symbols = value.variables().chain(value.inside.arrays.iter().copied());
+        !value.inside.calls && !symbols.any(|symbol| self.changes(extent, symbol))
     }
 
     /// Rewrites a value that was computed some `iterations` earlier in terms of the current loop counter: with step 1,
@@ -252,9 +253,9 @@ impl ValueContext<'_> {
             }
             let coefficient = value.form.coefficient(&IndexAtom::Variable(variable.symbol));
             if coefficient != 0 {
-                let by = variable.advance(iterations?)?.checked_mul(coefficient)?;
+                let displacement = variable.advance(iterations?)?.checked_mul(coefficient)?;
                 let form = std::mem::take(&mut value.form);
-                value.form = form.checked_add_constant(by.checked_neg()?)?;
+                value.form = form.checked_add_constant(displacement.checked_neg()?)?;
             }
         }
         Some(())
@@ -265,24 +266,24 @@ impl ValueContext<'_> {
     fn moves_itself(&self, position: FlowPosition, symbol: SymbolId, value: &Expression) -> bool {
         let statement = self.flow.statements[position];
         let ExpressionKind::Binary(..) = value.kind else { return false };
-        let (mut itself, mut named) = (false, false);
+        let (mut mentions_itself, mut mentions_other) = (false, false);
         walk_subexpressions(value, &mut |inner| {
             if let ExpressionKind::Reference(reference) = &inner.kind {
                 let first = reference.parts.first().and_then(|part| self.resolved.symbol_at(statement, part.name.name));
                 match first.map(|first| canonical(self.resolved, first) == symbol) {
-                    Some(true) => itself = true,
-                    _ => named = true,
+                    Some(true) => mentions_itself = true,
+                    _ => mentions_other = true,
                 }
             }
         });
-        itself && named
+        mentions_itself && mentions_other
     }
 
     /// Returns whether a variable or array may change in a loop or unit, directly or through an alias.
     fn changes(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
         let symbol = canonical(self.resolved, symbol);
-        let of = self.resolved.symbol(symbol);
-        if let SymbolKind::AssociateName { statement, .. } = of.kind {
+        let variable = self.resolved.symbol(symbol);
+        if let SymbolKind::AssociateName { statement, .. } = variable.kind {
             // The name stands for an expression, evaluated where the construct begins.
             let is_inside = self.flow.position(statement).is_some_and(|position| self.is_in(extent, position));
             return is_inside || self.is_changed(extent, symbol);
@@ -316,11 +317,12 @@ impl ValueContext<'_> {
 
     /// Returns whether a variable may change other than through its own name in this unit.
     fn changes_unseen(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
-        let of = self.resolved.symbol(symbol);
+        let variable = self.resolved.symbol(symbol);
         // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
-        let is_shared = of.in_common || of.use_associated || of.is_doubtful;
-        let by_calls = (is_shared || self.changed_by_internal.contains(&symbol)) && of.intent != Some(Intent::In);
-        let has_other_names = |other: &Symbol| other.equivalenced || other.is_pointer || other.is_target;
+        let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
+        let by_calls = (is_shared || self.changed_by_internal.contains(&symbol)) && variable.intent != Some(Intent::In);
+        let has_other_names =
+            |candidate: &Symbol| candidate.equivalenced || candidate.is_pointer || candidate.is_target;
         let calls = || match extent {
             LoopOrUnit::Loop(id) => self.flow.calls_in(id),
             LoopOrUnit::Unit => !self.flow.effects.calls.is_empty(),
@@ -331,7 +333,7 @@ impl ValueContext<'_> {
             }
             LoopOrUnit::Unit => true,
         };
-        of.is_volatile || (by_calls && calls()) || (has_other_names(of) && others_change())
+        variable.is_volatile || (by_calls && calls()) || (has_other_names(variable) && others_change())
     }
 }
 
@@ -340,13 +342,15 @@ impl ValueContext<'_> {
 fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let distance = |value: &Index| value.form.constant_term().unsigned_abs();
     let nearest = |wraps: bool| values.iter().filter(move |value| value.derivation.wraps == wraps).map(distance);
-    let (Some(moved), Some(stayed)) = (nearest(true).min(), nearest(false).max()) else { return values };
-    let goes_around = moved.abs_diff(stayed) >= SMALLEST_TURN.unsigned_abs();
+    let (Some(wrapped_distance), Some(unwrapped_distance)) = (nearest(true).min(), nearest(false).max()) else {
+        return values;
+    };
+    let is_wrap_around = wrapped_distance.abs_diff(unwrapped_distance) >= SMALLEST_TURN.unsigned_abs();
     // A step that data selects is a real offset, and not a wrap-around.
     let by_data = values.iter().any(|value| value.derivation.selection == IndexSelection::Data);
-    if goes_around && !by_data && values.iter().all(|value| value.form.has_same_terms(&values[0].form)) {
-        let kept = moved < stayed;
-        values.retain(|value| value.derivation.wraps == kept);
+    if is_wrap_around && !by_data && values.iter().all(|value| value.form.has_same_terms(&values[0].form)) {
+        let keeps_wrapped = wrapped_distance < unwrapped_distance;
+        values.retain(|value| value.derivation.wraps == keeps_wrapped);
         values.iter_mut().for_each(|value| value.derivation.at_border = true);
     }
     values.iter_mut().for_each(|value| value.derivation.wraps = false);

@@ -63,8 +63,8 @@ impl Analysis for Infer {
         Infer { stencils: Stencils::new(stencils), marker, line_length, narrowing, neighbours_only, inclusions }
     }
 
-    fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-        summarise(view, others)
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+        summarise(view, summaries)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> InferOutcome {
@@ -89,8 +89,8 @@ impl Analysis for Infer {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
-        let (primary, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge(view, primary, further)
+        let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        branches::merge(view, primary, other_outcomes)
     }
 }
 
@@ -119,13 +119,13 @@ impl Infer {
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
     /// configurations. Returns `None` if errors in the file prevent insertions.
     fn inclusions_of(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Option<Vec<Inclusion>> {
-        let mut all = Vec::new();
+        let mut inclusions = Vec::new();
         for view in view.configurations() {
             let summaries = context.summaries.in_configuration(view.configuration());
             let (inference, checked) = self.look(&view, &Context { summaries, ..*context });
-            all.extend(self.inclusions_in(&view, &inference, &checked)?);
+            inclusions.extend(self.inclusions_in(&view, &inference, &checked)?);
         }
-        Some(all)
+        Some(inclusions)
     }
 
     fn inclusions_in(&self, view: &FileView<'_>, inference: &Inference, checked: &Checked) -> Option<Vec<Inclusion>> {
@@ -142,27 +142,28 @@ impl Infer {
         checked: &Checked,
     ) -> Vec<IncludedInsertions> {
         let tree = view.tree();
-        let of_other = |path: &Path| {
+        let inclusions_for = |path: &Path| {
             self.inclusions.get(path, |path| self.inclusions_of(&context.project.read(path).ok()?, context))
         };
-        let agreement = Agreement { project: context.project, inclusions: &of_other };
+        let agreement = Agreement { project: context.project, inclusions: &inclusions_for };
         if agreement.concerned(tree, inference).is_empty() {
             return Vec::new();
         }
-        let own = if !view.configuration().is_primary() {
-            of_other(view.path())
+        let own_inclusions = if !view.configuration().is_primary() {
+            inclusions_for(view.path())
         } else if view.configurations().len() > 1 {
             self.inclusions.get(view.path(), |_| self.inclusions_of(view, context))
         } else {
             self.inclusions.get(view.path(), |_| self.inclusions_in(view, inference, checked))
         };
         agreement.apply(tree, agreement.concerned(tree, inference));
-        let mut included = own.map_or_else(Vec::new, |own| agreement.insertions(tree, view.path(), &own));
+        let mut included =
+            own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(tree, view.path(), &inclusions));
         if self.narrowing != InferenceFilter::default() {
             included.clear();
         }
-        for one in &mut included {
-            one.insertions = wrapped(std::mem::take(&mut one.insertions), self.line_length);
+        for included_file in &mut included {
+            included_file.insertions = wrapped(std::mem::take(&mut included_file.insertions), self.line_length);
         }
         included
     }
@@ -179,7 +180,7 @@ fn leave_checking_out(checked: &mut Checked) {
 /// that guess.
 fn warn_of_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
-    let of_form =
+    let form_findings =
         findings.iter_mut().filter(|finding| finding.rule == &camfort_diagnostics::rules::SOURCE_FORM_GUESSED);
-    of_form.filter(|_| is_guessed).for_each(|finding| finding.severity = Severity::Warning);
+    form_findings.filter(|_| is_guessed).for_each(|finding| finding.severity = Severity::Warning);
 }

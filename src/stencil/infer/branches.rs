@@ -13,26 +13,28 @@ use super::{InferOutcome, InferredComputation, Reason};
 ///
 /// Spans then refer to [`FileView::all_texts`]. The statements of each further configuration are numbered after those
 /// of the one before it.
-pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, further: Vec<InferOutcome>) -> InferOutcome {
-    if further.is_empty() {
+pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, other_outcomes: Vec<InferOutcome>) -> InferOutcome {
+    if other_outcomes.is_empty() {
         return merged;
     }
     let views = view.configurations();
-    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&further).collect();
+    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&other_outcomes).collect();
     let (insertions, disputed) = agreed_insertions(&views, &outcomes);
     merged.insertions = insertions;
     withdraw_disputed(view, &mut merged.inference.computations, &disputed);
     let translate = view.all_texts().translation(view.texts());
-    let mut seen: FxHashSet<Span> = merged.inference.computations.iter().map(|one| translate(one.span)).collect();
+    let mut seen: FxHashSet<Span> =
+        merged.inference.computations.iter().map(|computation| translate(computation.span)).collect();
     let mut first_id = view.tree().statements.len() as u32;
-    for (further_view, mut outcome) in views[1..].iter().zip(further) {
+    for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
         withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed);
         let translate = view.all_texts().translation(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
-        let new = outcome.inference.computations.into_iter().filter(|one| seen.insert(translate(one.span)));
-        merged.inference.computations.extend(new.map(|one| relocated(one, &translate, &renumber)));
+        let new =
+            outcome.inference.computations.into_iter().filter(|computation| seen.insert(translate(computation.span)));
+        merged.inference.computations.extend(new.map(|computation| relocated(computation, &translate, &renumber)));
         merged.covered.extend(outcome.covered.into_iter().map(|(statement, arrays)| (renumber(statement), arrays)));
-        outcome.included.retain(|new| merged.included.iter().all(|known| known.path != new.path));
+        outcome.included.retain(|new| merged.included.iter().all(|included_file| included_file.path != new.path));
         merged.included.extend(outcome.included);
         let is_reported = |code: &&str| merged.findings.iter().any(|finding| finding.rule.code == *code);
         outcome.forbidden_by.retain(|code| is_reported(code) && !merged.forbidden_by.contains(code));
@@ -50,23 +52,23 @@ pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, further: Vec<
 /// disagree. An insertion is agreed if every configuration that compiles its line proposes it.
 fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec<LineInsertion>, FxHashSet<u32>) {
     fn by_line(outcome: &InferOutcome) -> FxHashMap<u32, &[LineInsertion]> {
-        let groups = outcome.insertions.chunk_by(|one, next| one.before_line == next.before_line);
+        let groups = outcome.insertions.chunk_by(|previous, next| previous.before_line == next.before_line);
         groups.map(|group| (group[0].before_line, group)).collect()
     }
     let proposals: Vec<_> = outcomes.iter().map(|outcome| by_line(outcome)).collect();
     let mut lines: Vec<u32> = proposals.iter().flat_map(FxHashMap::keys).copied().collect();
     lines.sort_unstable();
     lines.dedup();
-    let (mut agreed, mut disputed) = (Vec::new(), FxHashSet::default());
+    let (mut insertions, mut disputed) = (Vec::new(), FxHashSet::default());
     for line in lines {
         let voters = views.iter().zip(&proposals).filter(|(view, _)| view.is_active(view.path(), line));
         let mut votes = voters.map(|(_, proposal)| proposal.get(&line).copied().unwrap_or_default());
         match votes.next() {
-            Some(first) if votes.all(|vote| vote == first) => agreed.extend_from_slice(first),
+            Some(first) if votes.all(|vote| vote == first) => insertions.extend_from_slice(first),
             _ => drop(disputed.insert(line)),
         }
     }
-    (agreed, disputed)
+    (insertions, disputed)
 }
 
 fn withdraw_disputed(view: &FileView<'_>, computations: &mut [InferredComputation], disputed: &FxHashSet<u32>) {

@@ -41,10 +41,14 @@ pub struct Language {
 }
 
 /// Infers the specifications of all computations of a file.
-pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, known: &DraftCache) -> Inference {
+pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, cache: &DraftCache) -> Inference {
     let roots = computations.iter().filter(|computation| computation.is_root);
-    let places = InsertionPoints::new(tree, computations.iter());
-    Inference { computations: roots.map(|computation| infer_one(tree, computation, &places, options, known)).collect() }
+    let insertion_points = InsertionPoints::new(tree, computations.iter());
+    Inference {
+        computations: roots
+            .map(|computation| infer_one(tree, computation, &insertion_points, options, cache))
+            .collect(),
+    }
 }
 
 /// A specification line without its list of arrays.
@@ -117,8 +121,8 @@ impl DraftCache {
     fn drafts(&self, access: &ArrayAccess, language: Language) -> Arc<[Option<SpecificationDraft>]> {
         let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let pattern = ReadPattern::new(access, language);
-        let known = lock().get(&pattern).cloned();
-        known.unwrap_or_else(|| {
+        let cached_drafts = lock().get(&pattern).cloned();
+        cached_drafts.unwrap_or_else(|| {
             // Compute without the lock, so that other threads can continue.
             let drafts: Arc<[_]> = pattern.drafts().into();
             lock().insert(pattern, Arc::clone(&drafts));
@@ -130,13 +134,13 @@ impl DraftCache {
 fn infer_one(
     tree: &Tree,
     computation: &Computation,
-    places: &InsertionPoints<'_>,
+    insertion_points: &InsertionPoints<'_>,
     options: InferenceOptions,
-    known: &DraftCache,
+    cache: &DraftCache,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
-        above: places.above(computation.statement).unwrap_or(computation.statement),
+        above: insertion_points.above(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
@@ -148,11 +152,13 @@ fn infer_one(
         reads: if options.lists_reads { reads_of(computation) } else { Vec::new() },
     };
     let mut lines = BTreeMap::new();
-    for (_, array) in computation.arrays.iter().enumerate().filter(|(at, _)| !computation.index_lists.contains(at)) {
+    for (_, array) in
+        computation.arrays.iter().enumerate().filter(|(index, _)| !computation.index_lists.contains(index))
+    {
         let access = match array {
             Ok(access) => access,
             Err(Undescribed { partial: Some(partial), .. })
-                if options.partial_dimensions && !known.drafts(partial, options.language).is_empty() =>
+                if options.partial_dimensions && !cache.drafts(partial, options.language).is_empty() =>
             {
                 &**partial
             }
@@ -170,9 +176,9 @@ fn infer_one(
         if access.kind == ComputationKind::Stencil {
             inferred.kind = access.kind;
         }
-        let of_array = known.drafts(access, options.language);
-        let obstacle = places.obstacle(computation, &access.spelling);
-        let reason = obstacle.or(of_array.is_empty().then_some(Reason::AbsoluteOnly));
+        let drafts = cache.drafts(access, options.language);
+        let obstacle = insertion_points.obstacle(computation, &access.spelling);
+        let reason = obstacle.or(drafts.is_empty().then_some(Reason::AbsoluteOnly));
         match reason {
             Some(reason) => {
                 let span = if obstacle.is_some() { inferred.span } else { blamed(access).unwrap_or(inferred.span) };
@@ -181,7 +187,7 @@ fn infer_one(
             None => {
                 let border = access.border.map(|span| Border { variable: access.spelling.clone(), span });
                 inferred.borders.extend(border);
-                of_array.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
+                drafts.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
             }
         }
     }
@@ -257,13 +263,13 @@ fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> Inferr
 
 /// Returns the reads of a computation, array by array.
 fn reads_of(computation: &Computation) -> Vec<ListedRead> {
-    let of_array = |access: &ArrayAccess| {
-        let listed = |read: &RelativeRead| ListedRead {
+    let array_reads = |access: &ArrayAccess| {
+        let list_read = |read: &RelativeRead| ListedRead {
             variable: access.spelling.clone(),
             span: read.span,
             indices: index_records(&read.offsets, &access.constant_names),
         };
-        access.reads.iter().map(listed).collect::<Vec<_>>()
+        access.reads.iter().map(list_read).collect::<Vec<_>>()
     };
-    computation.arrays.iter().filter_map(|array| array.as_ref().ok()).flat_map(of_array).collect()
+    computation.arrays.iter().filter_map(|array| array.as_ref().ok()).flat_map(array_reads).collect()
 }

@@ -11,8 +11,9 @@ use super::{Infer, InferOptions};
 pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec<Vec<Note>> {
     let inference = AnalysisState::<Infer>::new(InferOptions::default()).analyse(view).inference;
     let notes = |&(statement, array): &(StatementId, &str)| {
-        let own = inference.computations.iter().filter(|computation| computation.statement == statement);
-        own.flat_map(|computation| &computation.specifications)
+        let computations = inference.computations.iter().filter(|computation| computation.statement == statement);
+        computations
+            .flat_map(|computation| &computation.specifications)
             .filter(|specification| specification.variables.iter().any(|name| name.eq_ignore_ascii_case(array)))
             .map(|specification| Note::Inferred(specification.text.clone()))
             .collect()

@@ -31,18 +31,19 @@ pub(super) type Inclusions = Option<Arc<Vec<Inclusion>>>;
 /// specification are omitted.
 pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
-    let base_at = |span: Span| texts.text_at(span.start).base;
+    let text_base = |span: Span| texts.text_at(span.start).base;
     let mut starts: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
     for statement in &tree.statements {
-        starts.entry(base_at(statement.span)).or_default().push(statement.span.start);
+        starts.entry(text_base(statement.span)).or_default().push(statement.span.start);
     }
     let inclusion = |(base, starts): (u32, Vec<u32>)| {
         let text = texts.text_at(base);
         let line_of = |start: u32| (text.line_column(start - base).line, Vec::new());
         let mut lines: BTreeMap<u32, Vec<LineInsertion>> = starts.into_iter().map(line_of).collect();
         let computations = inference.computations.iter();
-        let inside = computations.filter(|computation| base_at(tree.statements[computation.above].span) == base);
-        for line in lines_above(tree, inside, covered, marker) {
+        let file_computations =
+            computations.filter(|computation| text_base(tree.statements[computation.above].span) == base);
+        for line in lines_above(tree, file_computations, covered, marker) {
             lines.entry(line.before_line).or_default().push(line);
         }
         Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines })
@@ -76,13 +77,16 @@ impl Agreement<'_> {
     pub(super) fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
-        let computations = inference.computations.iter_mut().filter(|one| !one.specifications.is_empty());
-        computations.filter(|one| is_included || !texts.in_root(tree.statements[one.above].span)).collect()
+        let computations =
+            inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
+        computations
+            .filter(|computation| is_included || !texts.in_root(tree.statements[computation.above].span))
+            .collect()
     }
 
     /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
-    pub(super) fn apply(&self, tree: &Tree, concerned: Vec<&mut InferredComputation>) {
-        for computation in concerned {
+    pub(super) fn apply(&self, tree: &Tree, computations: Vec<&mut InferredComputation>) {
+        for computation in computations {
             let (path, start, _) = tree.source.texts.locate(tree.statements[computation.above].span);
             if !self.holds(path, start.line) {
                 computation.withdraw(Reason::InsideInclude);
@@ -93,36 +97,48 @@ impl Agreement<'_> {
     fn holds(&self, path: &Path, line: u32) -> bool {
         let Ok(real) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
-        let itself = self.project.is_given(path).then_some(path);
-        let mut all: Vec<Vec<LineInsertion>> = Vec::new();
-        for file in includers.chain(itself) {
-            let Some(found) = (self.inclusions)(file) else { return false };
-            let of_path = found.iter().filter(|inclusion| inclusion.real_path == real);
-            all.extend(of_path.filter_map(|inclusion| inclusion.lines.get(&line).cloned()));
+        let own_path = self.project.is_given(path).then_some(path);
+        let mut proposals: Vec<Vec<LineInsertion>> = Vec::new();
+        for file in includers.chain(own_path) {
+            let Some(inclusions) = (self.inclusions)(file) else { return false };
+            let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real);
+            proposals.extend(path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line).cloned()));
         }
-        all.first().is_some_and(|first| all.iter().all(|lines| lines == first))
+        proposals.first().is_some_and(|first| proposals.iter().all(|lines| lines == first))
     }
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
     /// files include the same file, the lines are returned only for the first of them.
-    pub(super) fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
-        let mut found: Vec<IncludedInsertions> = Vec::new();
-        for Inclusion { path, .. } in own {
+    pub(super) fn insertions(
+        &self,
+        tree: &Tree,
+        including: &Path,
+        inclusions: &[Inclusion],
+    ) -> Vec<IncludedInsertions> {
+        let mut included_files: Vec<IncludedInsertions> = Vec::new();
+        for Inclusion { path, .. } in inclusions {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == including);
-            if !is_first || self.project.is_given(path) || found.iter().any(|one| one.path == *path) {
+            if !is_first
+                || self.project.is_given(path)
+                || included_files.iter().any(|included_file| included_file.path == *path)
+            {
                 continue;
             }
             // Each configuration, and each inclusion, may compile other lines of the file.
-            let lines: BTreeMap<_, _> = own.iter().filter(|one| one.path == *path).flat_map(|one| &one.lines).collect();
-            let agreed = lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.holds(path, **line));
-            let insertions: Vec<LineInsertion> = agreed.flat_map(|(_, lines)| lines.clone()).collect();
+            let lines: BTreeMap<_, _> = inclusions
+                .iter()
+                .filter(|inclusion| inclusion.path == *path)
+                .flat_map(|inclusion| &inclusion.lines)
+                .collect();
+            let agreed_lines = lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.holds(path, **line));
+            let insertions: Vec<LineInsertion> = agreed_lines.flat_map(|(_, lines)| lines.clone()).collect();
             let text = tree.source.texts.of_path(path).filter(|_| !insertions.is_empty());
-            found.extend(text.map(|text| IncludedInsertions {
+            included_files.extend(text.map(|text| IncludedInsertions {
                 path: path.clone(),
                 bytes: text.bytes.clone(),
                 insertions,
             }));
         }
-        found
+        included_files
     }
 }

@@ -14,9 +14,9 @@ pub type Covered = BTreeMap<StatementId, BTreeSet<String>>;
 
 /// Returns the lines to insert into the input file, omitting arrays that already have a specification.
 pub fn insertions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<LineInsertion> {
-    let is_here =
+    let is_in_root_file =
         |computation: &&InferredComputation| tree.source.texts.in_root(tree.statements[computation.above].span);
-    lines_above(tree, inference.computations.iter().filter(is_here), covered, marker)
+    lines_above(tree, inference.computations.iter().filter(is_in_root_file), covered, marker)
 }
 
 /// Returns the comment lines to insert above the given computations of one file, in order.
@@ -28,11 +28,11 @@ pub(super) fn lines_above<'c>(
 ) -> Vec<LineInsertion> {
     let mut lines = Vec::new();
     for computation in computations.filter(|computation| !computation.specifications.is_empty()) {
-        let place = insertion_point(tree, computation, marker);
+        let point = insertion_point(tree, computation, marker);
         for specification in &computation.specifications {
             if let Some(text) = remaining(specification, covered.get(&computation.statement)) {
-                let text = [place.start.as_slice(), text.as_bytes()].concat();
-                lines.push((specification, LineInsertion { before_line: place.line, text }));
+                let text = [point.start.as_slice(), text.as_bytes()].concat();
+                lines.push((specification, LineInsertion { before_line: point.line, text }));
             }
         }
     }

@@ -28,18 +28,21 @@ impl InferenceFilter {
         if let Some(array) = &self.array {
             for computation in &mut inference.computations {
                 let specifications = std::mem::take(&mut computation.specifications);
-                computation.specifications = specifications.into_iter().filter_map(|one| alone(one, array)).collect();
-                computation.unspecified.retain(|one| one.variable.eq_ignore_ascii_case(array));
-                computation.borders.retain(|one| one.variable.eq_ignore_ascii_case(array));
+                computation.specifications =
+                    specifications.into_iter().filter_map(|specification| alone(specification, array)).collect();
+                computation.unspecified.retain(|unspecified| unspecified.variable.eq_ignore_ascii_case(array));
+                computation.borders.retain(|border| border.variable.eq_ignore_ascii_case(array));
             }
-            inference.computations.retain(|one| !(one.specifications.is_empty() && one.unspecified.is_empty()));
+            inference
+                .computations
+                .retain(|computation| !(computation.specifications.is_empty() && computation.unspecified.is_empty()));
         }
     }
 
     fn holds(&self, texts: &SourceTexts, computation: &InferredComputation) -> bool {
         let is_named = |name: &String| {
-            let own = computation.unit.rsplit("::").next().unwrap_or_default();
-            own.eq_ignore_ascii_case(name) || computation.unit.eq_ignore_ascii_case(name)
+            let unqualified_name = computation.unit.rsplit("::").next().unwrap_or_default();
+            unqualified_name.eq_ignore_ascii_case(name) || computation.unit.eq_ignore_ascii_case(name)
         };
         let touches = |lines: &RangeInclusive<u32>| {
             let (path, start, end) = texts.locate(computation.span);
@@ -51,9 +54,9 @@ impl InferenceFilter {
 
 /// Restricts a specification to one array, or returns `None` if it does not describe that array.
 fn alone(specification: InferredSpecification, array: &str) -> Option<InferredSpecification> {
-    let (wanted, others): (Vec<String>, Vec<String>) =
+    let (matching_names, other_names): (Vec<String>, Vec<String>) =
         specification.variables.iter().cloned().partition(|name| name.eq_ignore_ascii_case(array));
-    let others: BTreeSet<String> = others.iter().map(|name| name.to_ascii_lowercase()).collect();
-    let text = remaining(&specification, Some(&others))?;
-    Some(InferredSpecification { text, variables: wanted, ..specification })
+    let other_names: BTreeSet<String> = other_names.iter().map(|name| name.to_ascii_lowercase()).collect();
+    let text = remaining(&specification, Some(&other_names))?;
+    Some(InferredSpecification { text, variables: matching_names, ..specification })
 }

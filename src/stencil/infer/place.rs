@@ -26,7 +26,8 @@ impl<'t> InsertionPoints<'t> {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
         for computation in computations.filter(|computation| computation.is_root) {
             for array in &computation.arrays {
-                let spelling = array.as_ref().map_or_else(|other| &other.spelling, |access| &access.spelling);
+                let spelling =
+                    array.as_ref().map_or_else(|undescribed| &undescribed.spelling, |access| &access.spelling);
                 let name = spelling.to_ascii_lowercase();
                 for part in name.split('%').filter(|part| *part != name) {
                     readers.entry(part.to_owned()).or_default().push(computation.statement);
@@ -51,8 +52,8 @@ impl<'t> InsertionPoints<'t> {
             return Ok(computation);
         }
         let first = StatementId::from_raw(computation.raw().saturating_sub(logical.position_on_line));
-        let is_around = self.last_inside(first).is_some_and(|last| computation <= last);
-        if is_around && !self.is_hidden(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
+        let is_enclosing = self.last_inside(first).is_some_and(|last| computation <= last);
+        if is_enclosing && !self.is_hidden(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 
     /// Returns the reason why a specification for the array `spelling` cannot be inserted above a computation, or
@@ -69,7 +70,7 @@ impl<'t> InsertionPoints<'t> {
             Ok(above) => {
                 let readers = self.readers.get(&spelling.to_ascii_lowercase()).map_or(&[][..], Vec::as_slice);
                 let last = self.last_inside(above).unwrap_or(above);
-                let is_another = |other: &&StatementId| **other != computation && (above..=last).contains(*other);
+                let is_another = |reader: &&StatementId| **reader != computation && (above..=last).contains(*reader);
                 readers.iter().find(is_another).map(|_| Reason::SeveralStatementsOnLine)
             }
         }
@@ -79,8 +80,9 @@ impl<'t> InsertionPoints<'t> {
     /// construct applies to its body.
     fn last_inside(&self, opening: StatementId) -> Option<StatementId> {
         let construct = &self.tree.constructs[self.tree.construct_of.get(opening).copied().flatten()?];
-        let is_meant = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
-        (is_meant && construct.headers.first() == Some(&opening)).then_some(construct.last)
+        let applies_to_body =
+            matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
+        (applies_to_body && construct.headers.first() == Some(&opening)).then_some(construct.last)
     }
 
     /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
@@ -99,8 +101,8 @@ impl<'t> InsertionPoints<'t> {
 /// Returns the sorted offsets of the macros that could not be expanded.
 fn unexpanded(tree: &Tree) -> Vec<u32> {
     let notes = tree.source.notes.iter();
-    let of_macros = notes.filter(|(_, note)| matches!(note, SourceNote::Preprocessor { .. }));
-    let mut starts: Vec<u32> = of_macros.map(|(span, _)| span.start).collect();
+    let preprocessor_notes = notes.filter(|(_, note)| matches!(note, SourceNote::Preprocessor { .. }));
+    let mut starts: Vec<u32> = preprocessor_notes.map(|(span, _)| span.start).collect();
     starts.sort_unstable();
     starts
 }

@@ -35,8 +35,8 @@ pub struct ListedComputation<'i> {
 impl ListedComputation<'_> {
     /// Returns the specifications that would be inserted, if the selection shows specifications.
     fn texts(&self) -> Vec<String> {
-        let wanted = self.computation.specifications.iter().filter(|_| self.selection.specifications);
-        wanted.filter_map(|specification| remaining(specification, self.covered)).collect()
+        let specifications = self.computation.specifications.iter().filter(|_| self.selection.specifications);
+        specifications.filter_map(|specification| remaining(specification, self.covered)).collect()
     }
 
     /// Explains why a statement without comments gets none, if `--all` would annotate it.
@@ -126,16 +126,16 @@ fn reason_text(texts: &SourceTexts, arrays: &[&Unspecified], palette: &Palette) 
     let (reason, explanation) = (first.reason.name(), first.reason.explanation());
     let Palette { strong, faint, .. } = palette;
     let location = Location::from_span(texts, first.span);
-    let at = match texts.in_root(first.span) {
+    let position = match texts.in_root(first.span) {
         true => format!("{}:{}", location.start.line, location.start.column),
         false => place(&location.path, location.start),
     };
-    let blamed = match quoted(texts.bytes(first.span)) {
-        Some(source) => format!("{source} at {at}"),
-        None => format!("at {at}"),
+    let cause = match quoted(texts.bytes(first.span)) {
+        Some(source) => format!("{source} at {position}"),
+        None => format!("at {position}"),
     };
     let names = names.join(", ");
-    format!("no specification for {names}: {strong}{reason}{strong:#}: {explanation} {faint}({blamed}){faint:#}")
+    format!("no specification for {names}: {strong}{reason}{strong:#}: {explanation} {faint}({cause}){faint:#}")
 }
 
 /// An assignment in a loop, or to a whole array or section, that reads arrays.
@@ -177,17 +177,22 @@ struct BorderRecord<'i> {
 impl<'i> ComputationRecord<'i> {
     fn new(texts: &SourceTexts, computation: &'i InferredComputation) -> Self {
         let InferredComputation { span, unit, kind, specifications, unspecified, borders, reads, .. } = computation;
-        let specifications = specifications.iter().map(|one| SpecificationRecord {
-            text: &one.text,
-            kind: kind_name(one.kind),
-            variables: &one.variables,
-            read_once: one.read_once,
-            approximation: match one.approximation {
+        let specifications = specifications.iter().map(|specification| SpecificationRecord {
+            text: &specification.text,
+            kind: kind_name(specification.kind),
+            variables: &specification.variables,
+            read_once: specification.read_once,
+            approximation: match specification.approximation {
                 Approximation::Exact => "exact",
                 Approximation::AtLeast => "atLeast",
                 Approximation::AtMost => "atMost",
             },
-            region: one.region.schemes().iter().map(|scheme| range_records(scheme, &one.constant_names)).collect(),
+            region: specification
+                .region
+                .schemes()
+                .iter()
+                .map(|scheme| range_records(scheme, &specification.constant_names))
+                .collect(),
         });
         let unspecified = unspecified.iter().map(|array| UnspecifiedRecord {
             variable: &array.variable,

@@ -25,10 +25,10 @@ fn inferred_in(language: Language, assignment: &str) -> InferredComputation {
     );
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text.clone());
-    let found = computations(view.tree(), view.names(), false, &BTreeSet::new(), &NoLibrary);
+    let array_computations = computations(view.tree(), view.names(), false, &BTreeSet::new(), &NoLibrary);
     let mut inference = infer(
         view.tree(),
-        &found,
+        &array_computations,
         InferenceOptions { language, ..InferenceOptions::default() },
         &DraftCache::default(),
     );
@@ -40,8 +40,8 @@ fn lines(assignment: &str) -> Vec<String> {
     texts(inferred(assignment))
 }
 
-fn texts(found: InferredComputation) -> Vec<String> {
-    found.specifications.into_iter().map(|specification| specification.text).collect()
+fn texts(computation: InferredComputation) -> Vec<String> {
+    computation.specifications.into_iter().map(|specification| specification.text).collect()
 }
 
 #[test]
@@ -84,9 +84,9 @@ fn loop_variables_and_fixed_indices_are_specified() {
 #[test]
 fn lines_are_sorted_by_first_name_and_terms_by_dimension() {
     // Arrays with the same specification share a line, sorted by name without regard to letter case.
-    let found = lines("d(i,j) = E(i) + a(i) + c(i,j-1) + c(i-1,j) + b(j)");
+    let inferred_lines = lines("d(i,j) = E(i) + a(i) + c(i,j-1) + c(i-1,j) + b(j)");
     assert_eq!(
-        found,
+        inferred_lines,
         [
             "stencil readOnce, pointed(dim=1) :: a, E",
             "stencil readOnce, pointed(along=2, dim=1) :: b",
@@ -107,10 +107,10 @@ fn trivial_lines_can_be_left_out() {
 
 #[test]
 fn an_array_at_absolute_indices_has_a_reason_and_no_line() {
-    let found = inferred("b(i) = a(i) + c(3,4)");
-    assert_eq!(found.specifications.len(), 1);
+    let computation = inferred("b(i) = a(i) + c(3,4)");
+    assert_eq!(computation.specifications.len(), 1);
     let unspecified: Vec<(&str, Reason)> =
-        found.unspecified.iter().map(|array| (array.variable.as_str(), array.reason)).collect();
+        computation.unspecified.iter().map(|array| (array.variable.as_str(), array.reason)).collect();
     assert_eq!(unspecified, [("c", Reason::AbsoluteOnly)]);
 }
 
@@ -137,7 +137,7 @@ proptest! {
         prop_assume!(reads.iter().any(|read| *read != (None, None)));
         let terms: Vec<String> =
             reads.iter().map(|&(first, second)| format!("c({},{})", index("i", first), index("j", second))).collect();
-        let found = inferred(&format!("d(i,j) = {}", terms.join(" + ")));
+        let computation = inferred(&format!("d(i,j) = {}", terms.join(" + ")));
         // A dimension that is fixed in every read is unconstrained. In other dimensions, a fixed read is a separate
         // term.
         let is_fixed = [reads.iter().all(|read| read.0.is_none()), reads.iter().all(|read| read.1.is_none())];
@@ -147,26 +147,26 @@ proptest! {
             1 if is_fixed[0] => Direction::Along(2),
             _ => Direction::Usual,
         };
-        let is_at = |dimension: usize, index: Option<i64>, at: i64| match index {
-            None => is_fixed[dimension] || at == seven,
-            Some(offset) => DecodedIndex::Offset(direction(dimension), offset).code() == Some(at),
+        let matches_index = |dimension: usize, index: Option<i64>, code: i64| match index {
+            None => is_fixed[dimension] || code == seven,
+            Some(offset) => DecodedIndex::Offset(direction(dimension), offset).code() == Some(code),
         };
         let is_read =
-            |x: i64, y: i64| reads.iter().any(|(first, second)| is_at(0, *first, x) && is_at(1, *second, y));
+            |x: i64, y: i64| reads.iter().any(|(first, second)| matches_index(0, *first, x) && matches_index(1, *second, y));
         let distinct: BTreeSet<_> = reads.iter().collect();
-        prop_assert!(!found.specifications.is_empty());
-        for specification in &found.specifications {
+        prop_assert!(!computation.specifications.is_empty());
+        for specification in &computation.specifications {
             prop_assert_eq!(specification.approximation, Approximation::Exact);
             prop_assert_eq!(specification.read_once, distinct.len() == reads.len());
             let parsed = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
-            let SpecificationLine::Specification(said) = parsed else { panic!("it is no declaration") };
+            let SpecificationLine::Specification(parsed_specification) = parsed else { panic!("it is no declaration") };
             let meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
-            let region = denote(&said.region, 2, &meanings).expect("it has a meaning").union;
-            let along = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).code();
-            let places = || (-4..=4).chain((-4..=4).filter_map(along)).chain([seven]);
-            for (x, y) in places().flat_map(|x| places().map(move |y| (x, y))) {
-                let (said, read) = (region.holds(&[x, y]), is_read(x, y));
-                prop_assert!(said == read, "{} at ({}, {})", specification.text, x, y);
+            let region = denote(&parsed_specification.region, 2, &meanings).expect("it has a meaning").union;
+            let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).code();
+            let codes = || (-4..=4).chain((-4..=4).filter_map(along_second)).chain([seven]);
+            for (x, y) in codes().flat_map(|x| codes().map(move |y| (x, y))) {
+                let (is_specified, read) = (region.holds(&[x, y]), is_read(x, y));
+                prop_assert!(is_specified == read, "{} at ({}, {})", specification.text, x, y);
             }
         }
     }

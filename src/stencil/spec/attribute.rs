@@ -60,35 +60,37 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
         now: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
-        interval: |given| Interval::new(0, given.depth?, !given.without_origin),
+        interval: |attributes| Interval::new(0, attributes.depth?, !attributes.without_origin),
     },
     ConstantForm {
         word: "backward",
         now: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
-        interval: |given| Interval::new(-given.depth?, 0, !given.without_origin),
+        interval: |attributes| Interval::new(-attributes.depth?, 0, !attributes.without_origin),
     },
     ConstantForm {
         word: "centered",
         now: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
-        interval: |given| Interval::new(-given.depth?, given.depth?, !given.without_origin),
+        interval: |attributes| Interval::new(-attributes.depth?, attributes.depth?, !attributes.without_origin),
     },
     ConstantForm {
         word: "shifted",
         now: None,
         required: &[By, Dim],
         optional: &[Along, Depth, Free],
-        interval: |given| Interval::shifted(given.by?, given.depth.unwrap_or(0)),
+        interval: |attributes| Interval::shifted(attributes.by?, attributes.depth.unwrap_or(0)),
     },
     ConstantForm {
         word: "fixed",
         now: None,
         required: &[Dim],
         optional: &[At],
-        interval: |given| Some(Interval::from_index(given.index.map_or(DecodedIndex::SomeFixed, DecodedIndex::Fixed))),
+        interval: |attributes| {
+            Some(Interval::from_index(attributes.index.map_or(DecodedIndex::SomeFixed, DecodedIndex::Fixed)))
+        },
     },
 ];
 
@@ -158,10 +160,10 @@ impl Attributes {
     /// Returns the attributes that may still be added, in order. `directed` is whether the attributes that refer to the
     /// left side are allowed.
     pub(super) fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
-        let has_direction = self.given.iter().any(|given| given.is_of_stencils());
+        let has_direction = self.given.iter().any(|attribute| attribute.is_of_stencils());
         let optional = form.optional.iter().copied().filter(|attribute| !self.given.contains(attribute));
-        let fits = |attribute: &RegionAttribute| !attribute.is_of_stencils() || directed && !has_direction;
-        self.missing(form).chain(optional.filter(fits)).collect()
+        let is_allowed = |attribute: &RegionAttribute| !attribute.is_of_stencils() || directed && !has_direction;
+        self.missing(form).chain(optional.filter(is_allowed)).collect()
     }
 
     /// Builds the region constant, or returns `None` if a required attribute is missing.

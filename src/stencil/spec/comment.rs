@@ -69,17 +69,17 @@ pub struct SpecificationText {
 
 impl SpecificationText {
     /// Returns the source offset of a byte of the text. The end of the text maps to the offset after its last byte.
-    pub fn source_offset(&self, at: usize) -> u32 {
-        let at = at.min(self.text.len());
-        let part = self.parts.partition_point(|(start, _)| *start <= at).saturating_sub(1);
-        self.parts.get(part).map_or(0, |(start, source)| source.saturating_add((at - start) as u32))
+    pub fn source_offset(&self, offset: usize) -> u32 {
+        let offset = offset.min(self.text.len());
+        let part = self.parts.partition_point(|(start, _)| *start <= offset).saturating_sub(1);
+        self.parts.get(part).map_or(0, |(start, source)| source.saturating_add((offset - start) as u32))
     }
 }
 
 /// Returns all specifications among the given comments, in source order. A comment that ends in `&` continues in the
 /// next one, if the next comment starts with the same marker followed by `&`.
 pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationText> {
-    let mut found = Vec::new();
+    let mut specifications = Vec::new();
     let mut next = 0;
     while next < comments.len() {
         let first = next;
@@ -88,10 +88,10 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
         let specification = joined(comments, first, marker, start);
         if is_meant(marker, &specification.text) {
             next = specification.comments.end;
-            found.push(specification);
+            specifications.push(specification);
         }
     }
-    found
+    specifications
 }
 
 /// Returns whether a comment that starts like a specification is intended as a specification. If its marker is `!`, `<`
@@ -110,16 +110,17 @@ pub fn is_declaration(text: &[u8]) -> bool {
 pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     let (marker, start) = after_marker(comment)?;
     let rest = &comment[start..];
-    let begins =
-        |keyword: &&str| rest.get(..keyword.len()).is_some_and(|it| it.eq_ignore_ascii_case(keyword.as_bytes()));
+    let begins = |keyword: &&str| {
+        rest.get(..keyword.len()).is_some_and(|prefix| prefix.eq_ignore_ascii_case(keyword.as_bytes()))
+    };
     let keyword = KEYWORDS.into_iter().find(begins)?;
-    let goes_on = match rest[keyword.len()..] {
+    let is_longer_word = match rest[keyword.len()..] {
         // `stencil-like` is another word.
         [b'-', next, ..] => next.is_ascii_alphabetic(),
         [next, ..] => is_word_byte(next),
         [] => false,
     };
-    (!goes_on).then_some((marker, start))
+    (!is_longer_word).then_some((marker, start))
 }
 
 /// Finds a misspelt keyword after the marker `=`, and returns its range in the comment and the correct keyword.
@@ -136,9 +137,9 @@ pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> 
 
 /// Returns the marker at the start of a comment, and the offset of the first non-blank text after it.
 fn after_marker(comment: &[u8]) -> Option<(Marker, usize)> {
-    let at = blanks(comment);
-    let marker = Marker::from_sign(*comment.get(at)?)?;
-    Some((marker, at + 1 + blanks(&comment[at + 1..])))
+    let offset = blanks(comment);
+    let marker = Marker::from_sign(*comment.get(offset)?)?;
+    Some((marker, offset + 1 + blanks(&comment[offset + 1..])))
 }
 
 fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usize) -> SpecificationText {
@@ -148,7 +149,7 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
     let mut end = first + 1;
     while let Some(content) = text.trim_ascii_end().strip_suffix(b"&").map(<[u8]>::len) {
         let Some(next) = comments.get(end).filter(|next| continues(head, next)) else { break };
-        let Some((_, from)) = after_marker(next.text).filter(|(its, _)| *its == marker) else { break };
+        let Some((_, from)) = after_marker(next.text).filter(|(next_marker, _)| *next_marker == marker) else { break };
         if next.text.get(from) != Some(&b'&') {
             break;
         }
@@ -209,8 +210,8 @@ mod tests {
         let source: String = lines.iter().map(|line| format!("!{line}\n")).collect();
         let texts = specification_texts(&comments);
         for text in &texts {
-            for (at, byte) in text.text.iter().enumerate() {
-                assert_eq!(source.as_bytes()[text.source_offset(at) as usize], *byte);
+            for (offset, byte) in text.text.iter().enumerate() {
+                assert_eq!(source.as_bytes()[text.source_offset(offset) as usize], *byte);
             }
         }
         texts
@@ -226,7 +227,7 @@ mod tests {
         assert_eq!(found(">access readOnce"), Some((Marker::Greater, "access readOnce")));
         assert_eq!(found("<\tregion::r"), Some((Marker::Less, "region::r")));
         assert_eq!(found("! access"), Some((Marker::Exclamation, "access")));
-        for other in [
+        for comment in [
             "= stencils",
             "= stencil-like",
             "- stencil",
@@ -238,7 +239,7 @@ mod tests {
             "= a stencil",
             "===",
         ] {
-            assert_eq!(found(other), None, "{other}");
+            assert_eq!(found(comment), None, "{comment}");
         }
     }
 

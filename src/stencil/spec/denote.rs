@@ -47,11 +47,11 @@ pub struct Meanings<'m> {
 }
 
 impl Meanings<'_> {
-    /// Removes a redundant `along` from an interval in dimension `at` (from 0). It is redundant if it names the
+    /// Removes a redundant `along` from an interval in dimension `dimension` (from 0). It is redundant if it names the
     /// dimension of the left side that is already the default there.
-    fn along_usual(&self, interval: &Interval, at: usize) -> Interval {
-        let usual = self.usual.get(at).copied().flatten().map(Direction::Along);
-        let is_usual = usual.is_some() && interval.direction() == usual;
+    fn along_usual(&self, interval: &Interval, dimension: usize) -> Interval {
+        let usual_direction = self.usual.get(dimension).copied().flatten().map(Direction::Along);
+        let is_usual = usual_direction.is_some() && interval.direction() == usual_direction;
         interval.along(Direction::Usual).filter(|_| is_usual).unwrap_or(*interval)
     }
 }
@@ -136,14 +136,14 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
             let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
             let value = (meanings.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
             let value = value.map(DecodedIndex::Fixed);
-            let known = value.and_then(|place| Some((place, place.code()?)));
-            let place = known.map_or_else(|| DecodedIndex::named(&name.text), |(place, _)| place);
-            names.extend(place.code().map(|code| ((dimension, code), name.text.clone())));
-            Interval::from_index(place)
+            let encodable_index = value.and_then(|index| Some((index, index.code()?)));
+            let index = encodable_index.map_or_else(|| DecodedIndex::named(&name.text), |(index, _)| index);
+            names.extend(index.code().map(|code| ((dimension, code), name.text.clone())));
+            Interval::from_index(index)
         }
         None => meanings.along_usual(&constant.interval(), dimension - 1),
     };
-    let component = |at| if at + 1 == dimension { Component::Within(interval) } else { Component::Every };
+    let component = |position| if position + 1 == dimension { Component::Within(interval) } else { Component::Every };
     let scheme = Scheme::new((0..rank).map(component).collect());
     Ok(Denotation { union: Unf::new(rank, [scheme]), products: 1, names })
 }
@@ -156,15 +156,16 @@ fn restrict(
     name: &SpelledName,
     meanings: &Meanings<'_>,
 ) -> Result<Denotation, DenoteError> {
-    let constrained = |scheme: &IntervalScheme| scheme.components.iter().rposition(|own| !own.is_every());
-    let highest = meaning.union.schemes().iter().filter_map(constrained).max().map_or(0, |at| at + 1);
+    let constrained = |scheme: &IntervalScheme| scheme.components.iter().rposition(|component| !component.is_every());
+    let highest = meaning.union.schemes().iter().filter_map(constrained).max().map_or(0, |dimension| dimension + 1);
     if highest > rank {
         return Err(DenoteError::InvalidDimension { dimension: highest, rank, offset: name.offset });
     }
     let to_rank = |scheme: &IntervalScheme| {
         let components = scheme.components.iter().copied().chain(std::iter::repeat(Component::Every)).take(rank);
-        let along_usual =
-            components.enumerate().map(|(at, own)| own.map(|interval| meanings.along_usual(interval, at)));
+        let along_usual = components
+            .enumerate()
+            .map(|(dimension, component)| component.map(|interval| meanings.along_usual(interval, dimension)));
         Scheme::new(along_usual.collect())
     };
     let schemes: Vec<_> = meaning.union.schemes().iter().map(to_rank).collect();
@@ -173,8 +174,8 @@ fn restrict(
 
 fn intersect(left: &Unf<Interval>, right: &Unf<Interval>) -> Result<Vec<IntervalScheme>, DenoteError> {
     let mut common = Vec::new();
-    for one in left.schemes() {
-        common.extend(right.schemes().iter().filter_map(|other| one.intersection(other)));
+    for left_scheme in left.schemes() {
+        common.extend(right.schemes().iter().filter_map(|right_scheme| left_scheme.intersection(right_scheme)));
         common = within_bounds(left.rank(), common)?;
     }
     Ok(common)
@@ -201,18 +202,18 @@ mod tests {
     fn region(text: &str) -> Region {
         match parse(format!("region :: r = {text}").as_bytes()).map(|parsed| parsed.line) {
             Ok(SpecificationLine::Declaration(declaration)) => declaration.region,
-            other => panic!("{other:?}"),
+            unexpected => panic!("{unexpected:?}"),
         }
     }
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {
-        let nothing = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
-        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), HIGHEST_RANK, &nothing).expect("valid");
-        let turned = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
-        let turned = denote(&region(turned), HIGHEST_RANK, &nothing).expect("valid");
+        let no_meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
+        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), HIGHEST_RANK, &no_meanings).expect("valid");
+        let turned_text = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
+        let turned_region = denote(&region(turned_text), HIGHEST_RANK, &no_meanings).expect("valid");
         let regions = |name: &str| match name {
             "cross" => Some(cross.clone()),
-            "turned" => Some(turned.clone()),
+            "turned" => Some(turned_region.clone()),
             _ => None,
         };
         let constants = |name: &str| (name == "n").then_some(30);
@@ -227,9 +228,9 @@ mod tests {
     fn constants_and_operators_have_their_meaning() {
         let star = meaning("pointed(dim=1)*(forward(depth=2, dim=2, nonpointed) + Cross)", 2).expect("valid");
         assert_eq!(star.products, 3);
-        let inside = [[0, 1], [0, 2], [0, 0], [0, 7]];
-        assert!(inside.iter().all(|at| star.union.holds(at)));
-        assert!(![[1, 1], [1, 0]].iter().any(|at| star.union.holds(at)));
+        let inside_points = [[0, 1], [0, 2], [0, 0], [0, 7]];
+        assert!(inside_points.iter().all(|point| star.union.holds(point)));
+        assert!(![[1, 1], [1, 0]].iter().any(|point| star.union.holds(point)));
         assert!(meaning("pointed(dim=1)*forward(depth=1, dim=1, nonpointed)", 1).expect("valid").union.is_empty());
     }
 
@@ -284,11 +285,11 @@ mod tests {
     fn expressions_that_explode_are_refused() {
         let _limit = crate::timeout::time_limit();
         let pair = |dim: usize| format!("(forward(depth=1, dim={dim}) + backward(depth=1, dim={dim}))");
-        let many: Vec<String> = (1..=40).map(pair).collect();
-        assert_eq!(meaning(&many.join("*"), 40), Err(DenoteError::TooLarge));
-        let same: Vec<String> =
+        let factors: Vec<String> = (1..=40).map(pair).collect();
+        assert_eq!(meaning(&factors.join("*"), 40), Err(DenoteError::TooLarge));
+        let nested_terms: Vec<String> =
             (1..=4000).map(|depth| format!("pointed(dim=1)*centered(depth={depth}, dim=2)")).collect();
-        assert_eq!(meaning(&same.join(" + "), 2).map(|meaning| meaning.union.schemes().len()), Ok(1));
+        assert_eq!(meaning(&nested_terms.join(" + "), 2).map(|meaning| meaning.union.schemes().len()), Ok(1));
     }
 
     #[test]

@@ -5,14 +5,14 @@ use camfort_math::region::{Component, Direction, Interval, IntervalScheme, Unf};
 /// Converts a region to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
 pub fn on_paper(union: &Unf<Interval>) -> Unf<Interval> {
-    let plain = |component: &Component<Interval>| match component {
+    let simplify = |component: &Component<Interval>| match component {
         Component::Within(interval) => match interval.direction() {
             Some(_) => interval.along(Direction::Usual).map_or(Component::Every, Component::Within),
             None => Component::Every,
         },
         Component::Every => Component::Every,
     };
-    let scheme = |scheme: &IntervalScheme| IntervalScheme::new(scheme.components.iter().map(plain).collect());
+    let scheme = |scheme: &IntervalScheme| IntervalScheme::new(scheme.components.iter().map(simplify).collect());
     Unf::new(union.rank(), union.schemes().iter().map(scheme))
 }
 
@@ -23,15 +23,15 @@ mod tests {
 
     #[test]
     fn directions_and_fixed_indices_are_lost() {
-        let within = |place| Component::Within(Interval::from_index(place));
+        let component_for = |index| Component::Within(Interval::from_index(index));
         let scheme = IntervalScheme::new(vec![
-            within(DecodedIndex::Offset(Direction::Along(2), 3)),
-            within(DecodedIndex::Offset(Direction::Free, 0)),
-            within(DecodedIndex::Fixed(1)),
+            component_for(DecodedIndex::Offset(Direction::Along(2), 3)),
+            component_for(DecodedIndex::Offset(Direction::Free, 0)),
+            component_for(DecodedIndex::Fixed(1)),
             Component::Every,
         ]);
         let expected = IntervalScheme::new(vec![
-            within(DecodedIndex::Offset(Direction::Usual, 3)),
+            component_for(DecodedIndex::Offset(Direction::Usual, 3)),
             Component::Within(Interval::ORIGIN),
             Component::Every,
             Component::Every,

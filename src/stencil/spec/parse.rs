@@ -84,17 +84,17 @@ impl<'a> ParseError<Remaining<'a>> for ParseFailure {
         ParseFailure { remaining: input.len(), expected: String::new() }
     }
 
-    fn append(_: Remaining<'a>, _: ErrorKind, other: Self) -> Self {
-        other
+    fn append(_: Remaining<'a>, _: ErrorKind, inner_failure: Self) -> Self {
+        inner_failure
     }
 }
 
-fn failure(at: Remaining<'_>, expected: &str) -> ParseFailure {
-    ParseFailure { remaining: at.len(), expected: expected.to_owned() }
+fn failure(input: Remaining<'_>, expected: &str) -> ParseFailure {
+    ParseFailure { remaining: input.len(), expected: expected.to_owned() }
 }
 
-fn stop<'a, T>(at: Remaining<'a>, expected: &str) -> Parse<'a, T> {
-    Err(nom::Err::Failure(failure(at, expected)))
+fn stop<'a, T>(input: Remaining<'a>, expected: &str) -> Parse<'a, T> {
+    Err(nom::Err::Failure(failure(input, expected)))
 }
 
 /// Converts a failure to an error for the user. Trailing blanks do not count as part of the text.
@@ -110,7 +110,7 @@ fn describe(text: &[u8], failure: ParseFailure) -> SyntaxError {
         _ => word.max(1),
     };
     let continued = rest == b"&";
-    let found = match length {
+    let found_text = match length {
         0 => "the end of the line".to_owned(),
         _ => format!("'{}'", String::from_utf8_lossy(&rest[..length])),
     };
@@ -118,8 +118,8 @@ fn describe(text: &[u8], failure: ParseFailure) -> SyntaxError {
         true => "a comment with the same marker and '&' on the next line".to_owned(),
         false => failure.expected,
     };
-    let found = if continued { "none".to_owned() } else { found };
-    SyntaxError { offset, length, expected, found }
+    let found_text = if continued { "none".to_owned() } else { found_text };
+    SyntaxError { offset, length, expected, found: found_text }
 }
 
 fn blanks(input: Remaining<'_>) -> Parse<'_, ()> {
@@ -225,41 +225,41 @@ impl SpecificationParser {
         Ok((input, name))
     }
 
-    fn name(&self, at: Remaining<'_>, word: Remaining<'_>) -> SpelledName {
-        SpelledName { text: String::from_utf8_lossy(word).into_owned(), offset: self.offset(at) }
+    fn name(&self, input: Remaining<'_>, word: Remaining<'_>) -> SpelledName {
+        SpelledName { text: String::from_utf8_lossy(word).into_owned(), offset: self.offset(input) }
     }
 
     /// region = product { "+" product }
-    fn sum<'a>(&self, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
-        let product = |input| self.product(input, place);
-        let (rest, (first, others)) = pair(product, many0(preceded(sign("+"), cut(product)))).parse(input)?;
-        combine(rest, first, others, Region::Sum)
+    fn sum<'a>(&self, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
+        let product = |input| self.product(input, context);
+        let (rest, (first, other_terms)) = pair(product, many0(preceded(sign("+"), cut(product)))).parse(input)?;
+        combine(rest, first, other_terms, Region::Sum)
     }
 
     /// product = factor { "*" factor }
-    fn product<'a>(&self, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
-        let factor = |input| self.factor(input, place);
-        let (rest, (first, others)) = pair(factor, many0(preceded(sign("*"), cut(factor)))).parse(input)?;
-        combine(rest, first, others, Region::Product)
+    fn product<'a>(&self, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
+        let factor = |input| self.factor(input, context);
+        let (rest, (first, other_factors)) = pair(factor, many0(preceded(sign("*"), cut(factor)))).parse(input)?;
+        combine(rest, first, other_factors, Region::Product)
     }
 
     /// factor = "(" region ")" | constant | region-variable
-    fn factor<'a>(&self, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
+    fn factor<'a>(&self, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
         let (start, ()) = blanks(input)?;
         if start.first() == Some(&b'(') {
-            if place.depth == MAX_NESTING {
+            if context.depth == MAX_NESTING {
                 return stop(start, &format!("a region with at most {MAX_NESTING} nested parentheses"));
             }
-            let inner = RegionPlace { depth: place.depth + 1, ..place };
+            let inner = RegionPlace { depth: context.depth + 1, ..context };
             let close = |input| expect(sign(")"), "'+', '*' or ')'", input);
             return delimited(sign("("), |input| self.sum(input, inner), close).parse(start);
         }
         let (rest, name) = expect(word, "a region", start)?;
         if let Some(form) = CONSTANTS.iter().find(|form| name.eq_ignore_ascii_case(form.word.as_bytes())) {
-            if let Some(now) = form.now {
-                self.warn(start, form.word, now);
+            if let Some(new_spelling) = form.now {
+                self.warn(start, form.word, new_spelling);
             }
-            return self.constant(form, rest, place);
+            return self.constant(form, rest, context);
         }
         if is_reserved(name) {
             return stop(start, "a region");
@@ -272,10 +272,10 @@ impl SpecificationParser {
     }
 
     /// Parses the parenthesised attributes of a constant: "(" attribute { [","] attribute } ")"
-    fn constant<'a>(&self, form: &ConstantForm, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
+    fn constant<'a>(&self, form: &ConstantForm, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
         let (input, ()) = expect(sign("("), "'('", input)?;
         let mut attributes = Attributes::default();
-        let (mut input, ()) = self.attribute(form, &mut attributes, input, place)?;
+        let (mut input, ()) = self.attribute(form, &mut attributes, input, context)?;
         loop {
             let missing = list(attributes.missing(form).map(RegionAttribute::text), "and");
             let may_end = missing.is_empty();
@@ -288,15 +288,15 @@ impl SpecificationParser {
             let next_word = word(next).ok().map(|(_, word)| word);
             let is_misplaced = next_word
                 .and_then(RegionAttribute::from_word)
-                .is_some_and(|next| place.in_access && next.is_of_stencils());
-            if may_end && attributes.possible(form, !place.in_access).is_empty() && !is_misplaced {
+                .is_some_and(|next| context.in_access && next.is_of_stencils());
+            if may_end && attributes.possible(form, !context.in_access).is_empty() && !is_misplaced {
                 return stop(start, "')'");
             }
             if comma.is_none() && next_word.is_none() {
                 let expected = if may_end { "',' or ')'".to_owned() } else { format!("',' and {missing}") };
                 return stop(next, &expected);
             }
-            (input, ()) = self.attribute(form, &mut attributes, rest, place)?;
+            (input, ()) = self.attribute(form, &mut attributes, rest, context)?;
         }
         let (rest, ()) = expect(sign(")"), "')'", input)?;
         match attributes.constant(form) {
@@ -311,15 +311,15 @@ impl SpecificationParser {
         form: &ConstantForm,
         attributes: &mut Attributes,
         input: Remaining<'a>,
-        place: RegionPlace,
+        context: RegionPlace,
     ) -> Parse<'a, ()> {
         let (start, ()) = blanks(input)?;
-        let possible = attributes.possible(form, !place.in_access);
+        let possible = attributes.possible(form, !context.in_access);
         let expected = list(possible.iter().copied().map(RegionAttribute::text), "or");
         let (rest, name) = expect(word, &expected, start)?;
         let attribute = match RegionAttribute::from_word(name) {
             Some(attribute) if possible.contains(&attribute) => attribute,
-            Some(attribute) if place.in_access && attribute.is_of_stencils() => {
+            Some(attribute) if context.in_access && attribute.is_of_stencils() => {
                 return stop(start, "an attribute that an 'access' can have");
             }
             _ => return stop(start, &expected),
@@ -336,24 +336,24 @@ impl SpecificationParser {
                 Ok((rest, ()))
             }
             At => {
-                let (at, ()) = value(rest)?;
-                if let (rest, Some(name)) = opt(word).parse(at)? {
+                let (value_start, ()) = value(rest)?;
+                if let (rest, Some(name)) = opt(word).parse(value_start)? {
                     let (rest, offset) = added_number(rest)?;
-                    let name = self.name(at, name);
+                    let name = self.name(value_start, name);
                     attributes.index_name = Some(SpelledName { text: shifted_name(&name.text, offset), ..name });
                     return Ok((rest, ()));
                 }
-                let (rest, index) = integer(at, "an integer or a name")?;
+                let (rest, index) = integer(value_start, "an integer or a name")?;
                 attributes.index = Some(index);
                 Ok((rest, ()))
             }
             By => {
-                let (at, ()) = value(rest)?;
-                let (rest, by) = integer(at, "an integer other than 0")?;
-                if by == 0 {
-                    return stop(at, "an integer other than 0");
+                let (value_start, ()) = value(rest)?;
+                let (rest, shift) = integer(value_start, "an integer other than 0")?;
+                if shift == 0 {
+                    return stop(value_start, "an integer other than 0");
                 }
-                attributes.by = Some(by);
+                attributes.by = Some(shift);
                 Ok((rest, ()))
             }
             Depth => {
@@ -362,9 +362,10 @@ impl SpecificationParser {
                 Ok((rest, ()))
             }
             Dim => {
-                let (at, ()) = value(rest)?;
-                let (rest, dimension) = number(at, i64::MAX)?;
-                attributes.dimension = Some((usize::try_from(dimension).unwrap_or(usize::MAX), self.offset(at)));
+                let (value_start, ()) = value(rest)?;
+                let (rest, dimension) = number(value_start, i64::MAX)?;
+                attributes.dimension =
+                    Some((usize::try_from(dimension).unwrap_or(usize::MAX), self.offset(value_start)));
                 Ok((rest, ()))
             }
             Free => {
@@ -378,8 +379,8 @@ impl SpecificationParser {
         }
     }
 
-    fn warn(&self, at: Remaining<'_>, old: &'static str, new: &'static str) {
-        self.old_spellings.borrow_mut().push(OldSpelling { offset: self.offset(at), old, new });
+    fn warn(&self, input: Remaining<'_>, old: &'static str, new: &'static str) {
+        self.old_spellings.borrow_mut().push(OldSpelling { offset: self.offset(input), old, new });
     }
 }
 
@@ -400,9 +401,9 @@ fn expect<'a, T>(
     expected: &str,
     input: Remaining<'a>,
 ) -> Parse<'a, T> {
-    let (at, ()) = blanks(input)?;
-    match parser.parse(at) {
-        Err(nom::Err::Error(_)) => stop(at, expected),
+    let (start, ()) = blanks(input)?;
+    match parser.parse(start) {
+        Err(nom::Err::Error(_)) => stop(start, expected),
         result => result,
     }
 }
@@ -432,13 +433,13 @@ fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
     }
 }
 
-/// Parses an integer from 1 to `most`.
-fn number(start: Remaining<'_>, most: i64) -> Parse<'_, i64> {
+/// Parses an integer from 1 to `maximum`.
+fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(start)?;
     match value_of(digits) {
-        Some(value) if (1..=most).contains(&value) => Ok((rest, value)),
-        Some(value) if value > most => stop(start, &format!("an integer of at most {most}")),
-        None if !digits.is_empty() => stop(start, &format!("an integer of at most {most}")),
+        Some(value) if (1..=maximum).contains(&value) => Ok((rest, value)),
+        Some(value) if value > maximum => stop(start, &format!("an integer of at most {maximum}")),
+        None if !digits.is_empty() => stop(start, &format!("an integer of at most {maximum}")),
         _ => stop(start, "a positive integer"),
     }
 }
@@ -474,10 +475,10 @@ fn end<'a>(input: Remaining<'a>, expected: &str) -> Parse<'a, ()> {
 fn combine<'a>(
     rest: Remaining<'a>,
     first: Region,
-    others: Vec<Region>,
+    other_operands: Vec<Region>,
     operator: fn(Vec<Region>) -> Region,
 ) -> Parse<'a, Region> {
-    let operands = std::iter::once(first).chain(others).collect();
+    let operands = std::iter::once(first).chain(other_operands).collect();
     match flatten(operands, operator) {
         Some(region) => Ok((rest, region)),
         None => stop(rest, "a region"),

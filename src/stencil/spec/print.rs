@@ -88,8 +88,8 @@ impl Display for Region {
 /// Prints operands with an operator between them. An operand is parenthesised if the text would otherwise parse to a
 /// different tree.
 fn operation(f: &mut Formatter<'_>, operands: &[Region], operator: &str, in_brackets: fn(&Region) -> bool) -> Result {
-    for (at, operand) in operands.iter().enumerate() {
-        if at > 0 {
+    for (position, operand) in operands.iter().enumerate() {
+        if position > 0 {
             f.write_str(operator)?;
         }
         if in_brackets(operand) {
@@ -113,8 +113,8 @@ impl Display for Specification {
             Approximation::AtMost => "atMost, ",
         })?;
         write!(f, "{} :: ", self.region)?;
-        for (at, variable) in self.variables.iter().enumerate() {
-            f.write_str(if at > 0 { ", " } else { "" })?;
+        for (position, variable) in self.variables.iter().enumerate() {
+            f.write_str(if position > 0 { ", " } else { "" })?;
             f.write_str(&variable.text)?;
         }
         Ok(())
@@ -142,10 +142,10 @@ mod tests {
     use camfort_math::region::{Component, Inferred, RegionLanguage, Scheme, infer_regions};
 
     fn exact(offsets: &[[i64; 2]]) -> Unf<Interval> {
-        let reads: Vec<_> = offsets.iter().map(|at| Scheme::new(at.map(Component::Within).to_vec())).collect();
+        let reads: Vec<_> = offsets.iter().map(|point| Scheme::new(point.map(Component::Within).to_vec())).collect();
         match infer_regions(&reads, RegionLanguage::Paper) {
             Inferred::Exact(union) => union,
-            other => panic!("{other:?}"),
+            unexpected => panic!("{unexpected:?}"),
         }
     }
 
@@ -173,14 +173,14 @@ mod tests {
                 .as_deref(),
             Some("access atMost, forward(depth=1, dim=1, nonpointed)*backward(depth=2, dim=2, nonpointed) :: a")
         );
-        let none: &[&str] = &[];
+        let no_names: &[&str] = &[];
         assert_eq!(
-            specification_text(ComputationKind::Access, false, Approximation::AtMost, &corner, &|_, _| None, none),
+            specification_text(ComputationKind::Access, false, Approximation::AtMost, &corner, &|_, _| None, no_names),
             None
         );
-        let all = Unf::every(2);
+        let everything = Unf::every(2);
         assert_eq!(
-            specification_text(ComputationKind::Access, false, Approximation::Exact, &all, &|_, _| None, &["a"]),
+            specification_text(ComputationKind::Access, false, Approximation::Exact, &everything, &|_, _| None, &["a"]),
             None
         );
         assert_eq!(

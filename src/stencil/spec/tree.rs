@@ -180,8 +180,8 @@ pub fn convert(union: &Unf<Interval>, names: IndexNames<'_>) -> Option<Region> {
 }
 
 fn convert_product(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Region> {
-    let factor = |(at, component): (usize, &Component<Interval>)| match component {
-        Component::Within(interval) => Some(convert_interval(interval, at + 1, names).map(Region::Constant)),
+    let factor = |(dimension, component): (usize, &Component<Interval>)| match component {
+        Component::Within(interval) => Some(convert_interval(interval, dimension + 1, names).map(Region::Constant)),
         Component::Every => None,
     };
     let factors = product.components.iter().enumerate().filter_map(factor).collect::<Option<Vec<_>>>()?;
@@ -203,8 +203,8 @@ fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> O
 /// Compares two products of a region in printing order. Products are ordered by their intervals, except that named
 /// constants are sorted by name, after the other fixed indices.
 fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -> Ordering {
-    let name = |component: &Component<Interval>, at: usize| match component {
-        Component::Within(interval) => index_name(interval, at + 1, names).map(|name| name.to_ascii_lowercase()),
+    let name = |component: &Component<Interval>, dimension: usize| match component {
+        Component::Within(interval) => index_name(interval, dimension + 1, names).map(|name| name.to_ascii_lowercase()),
         Component::Every => None,
     };
     let is_value = |component: &Component<Interval>| match component {
@@ -212,7 +212,7 @@ fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -
         Component::Every => false,
     };
     let pairs = left.components.iter().zip(&right.components).enumerate();
-    let orders = pairs.map(|(at, (left, right))| match (name(left, at), name(right, at)) {
+    let orders = pairs.map(|(dimension, (left, right))| match (name(left, dimension), name(right, dimension)) {
         (Some(left), Some(right)) => left.cmp(&right),
         (Some(_), None) if is_value(right) => Ordering::Greater,
         (None, Some(_)) if is_value(left) => Ordering::Less,

@@ -11,15 +11,15 @@ pub fn render(study: &Study) -> String {
         for (size, count) in part.sizes.named().into_iter().chain([("assignments", part.assignments)]) {
             text += &line(&[name, "sizes", size, &count.to_string(), "", ""]);
         }
-        let mut counted = |table, row: &str, count: u64, whole: u64| {
-            text += &line(&[name, table, row, &count.to_string(), &whole.to_string(), &percent(count, whole)]);
+        let mut add_row = |table, row: &str, count: u64, total: u64| {
+            text += &line(&[name, table, row, &count.to_string(), &total.to_string(), &percent(count, total)]);
         };
         for hypothesis in &part.hypotheses {
             let row = format!("hypothesis {}", hypothesis.number);
-            counted("hypotheses", &row, hypothesis.count, part.computations);
+            add_row("hypotheses", &row, hypothesis.count, part.computations);
         }
         for table in &part.tables {
-            table.rows.iter().for_each(|row| counted(table.id, &row.keys.join(" / "), row.count, table.total));
+            table.rows.iter().for_each(|row| add_row(table.id, &row.keys.join(" / "), row.count, table.total));
         }
     }
     text

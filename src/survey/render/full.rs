@@ -19,8 +19,8 @@ pub fn render(study: &Study, extent: LevelOfDetail) -> String {
     }
     let mut text = sizes(&parts) + "\n" + &hypotheses(&parts);
     for (name, part) in &parts {
-        let is_whole = *name == TOTAL || parts.len() == 1;
-        if extent != LevelOfDetail::Each && !is_whole {
+        let is_total = *name == TOTAL || parts.len() == 1;
+        if extent != LevelOfDetail::Each && !is_total {
             continue;
         }
         if parts.len() > 1 {
@@ -36,8 +36,8 @@ pub fn render(study: &Study, extent: LevelOfDetail) -> String {
 
 /// Formats a short summary of one package, or of all packages together.
 fn summary(name: &str, tables: &StudyTables) -> String {
-    let of_all = |count| format!("{} %", percent(count, tables.computations));
-    let mut text = format!("{name}: {} can be specified\n", of_all(tables.specified()));
+    let share_text = |count| format!("{} %", percent(count, tables.computations));
+    let mut text = format!("{name}: {} can be specified\n", share_text(tables.specified()));
     let sizes = &tables.sizes;
     let _ = writeln!(
         text,
@@ -47,11 +47,12 @@ fn summary(name: &str, tables: &StudyTables) -> String {
         grouped(sizes.physical_lines),
         grouped(tables.computations)
     );
-    let hypotheses = tables.hypotheses.iter().map(|one| format!("H{} {}", one.number, of_all(one.count)));
+    let hypotheses =
+        tables.hypotheses.iter().map(|hypothesis| format!("H{} {}", hypothesis.number, share_text(hypothesis.count)));
     let _ = writeln!(text, "  {}", hypotheses.collect::<Vec<_>>().join(", "));
     let shapes = tables.tables.iter().filter(|table| table.id == SHAPES).flat_map(|table| &table.rows);
     for row in shapes.filter(|row| row.count > 0 && !row.is_rest && row.phrase.is_empty()).take(SHAPES_IN_SUMMARY) {
-        let _ = writeln!(text, "  {:>8}  {}", of_all(row.count), row.keys.join(" "));
+        let _ = writeln!(text, "  {:>8}  {}", share_text(row.count), row.keys.join(" "));
     }
     text
 }
@@ -98,9 +99,9 @@ fn table_text(table: &Table) -> String {
     format!("{}\n\n{}", table.title, grid.text(table.columns.len()))
 }
 
-/// Formats `count` as a percentage of `whole`, with two decimals.
-pub(super) fn percent(count: u64, whole: u64) -> String {
-    format!("{:.2}", percentage(count, whole))
+/// Formats `count` as a percentage of `total`, with two decimals.
+pub(super) fn percent(count: u64, total: u64) -> String {
+    format!("{:.2}", percentage(count, total))
 }
 
 /// A text table whose columns are as wide as their widest cell.

@@ -25,21 +25,23 @@ const PAGE: &str = include_str!("page.html");
 /// The maximum number of package names in the title.
 const NAMES_IN_TITLE: usize = 3;
 
-/// Renders the page. `places` is `None` if no sample locations were collected.
-pub fn render(study: &Study, heading: &Heading, places: Option<&FirstOccurrences>) -> String {
+/// Renders the page. `occurrences` is `None` if no sample locations were collected.
+pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurrences>) -> String {
     let parts = parts(study);
-    let is_whole = |name: &str| parts.len() == 1 || name == TOTAL;
+    let is_total = |name: &str| parts.len() == 1 || name == TOTAL;
     let mut page = Page::default();
     let packages: Vec<Value> = parts.iter().map(|(name, tables)| package(name, tables)).collect();
     let mut views: Vec<Value> = Vec::new();
-    let whole = parts.iter().filter(|(name, _)| is_whole(name)).map(|(name, tables)| page.part(name, tables, true));
-    views.extend(whole.collect::<Vec<_>>());
+    let total_views =
+        parts.iter().filter(|(name, _)| is_total(name)).map(|(name, tables)| page.part(name, tables, true));
+    views.extend(total_views.collect::<Vec<_>>());
     if study.packages.len() > 1 {
         views.push(page.part("each package alike", &StudyTables::new(&study.mean()), false));
     }
-    let own = parts.iter().filter(|(name, _)| !is_whole(name));
-    let own: Vec<Value> = own.map(|(name, tables)| page.part(name, tables, true)).collect();
-    let places = places.map(|places| page.places(places, &parts).to_string().replace('<', "\\u003c"));
+    let package_parts = parts.iter().filter(|(name, _)| !is_total(name));
+    let package_views: Vec<Value> = package_parts.map(|(name, tables)| page.part(name, tables, true)).collect();
+    let samples_json =
+        occurrences.map(|occurrences| page.places(occurrences, &parts).to_string().replace('<', "\\u003c"));
     let mut environment = Environment::new();
     environment.add_filter("grouped", grouped);
     environment.add_function("percent", percent);
@@ -53,9 +55,9 @@ pub fn render(study: &Study, heading: &Heading, places: Option<&FirstOccurrences
         package_count => study.packages.len(),
         packages => packages,
         wholes => views,
-        own => own,
+        own => package_views,
         pictures => page.pictures,
-        places => places,
+        places => samples_json,
         version => env!("CARGO_PKG_VERSION"),
     });
     rendered.expect("the template uses what it is given") + "\n"
@@ -108,7 +110,7 @@ impl Page {
             is_sum => name == TOTAL,
             computations => tables.computations,
             specified => tables.specified(),
-            hypotheses => tables.hypotheses.iter().map(|one| self.hypothesis_view(one)).collect::<Vec<_>>(),
+            hypotheses => tables.hypotheses.iter().map(|hypothesis| self.hypothesis_view(hypothesis)).collect::<Vec<_>>(),
             shapes => shapes,
             tables => full.into_iter().map(|table| self.table(name, table)).collect::<Vec<_>>(),
             empty => empty.into_iter().map(|table| table.title).collect::<Vec<_>>(),
@@ -170,17 +172,17 @@ impl Page {
 
     /// Returns the data for the page's script: the names of rows, the files with their packages, and the sample
     /// locations. A location has a file number, a line, an array and its row numbers.
-    fn places(&mut self, places: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
+    fn places(&mut self, occurrences: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
         let frequent: BTreeMap<&str, BTreeSet<&String>> =
             parts.iter().map(|(name, tables)| (*name, frequent_shapes(tables))).collect();
         let mut files: Vec<[&str; 2]> = Vec::new();
-        let mut listed = Vec::new();
-        for place in places.all() {
-            let file = [place.file.package.as_str(), place.file.path.as_str()];
+        let mut samples = Vec::new();
+        for occurrence in occurrences.all() {
+            let file = [occurrence.file.package.as_str(), occurrence.file.path.as_str()];
             if files.last() != Some(&file) {
                 files.push(file);
             }
-            let tables = StudyTables::new(&place.counts());
+            let tables = StudyTables::new(&occurrence.counts());
             let mut rows = BTreeSet::new();
             for hypothesis in tables.hypotheses.iter().filter(|hypothesis| hypothesis.count > 0) {
                 rows.insert(self.hypothesis(hypothesis.number));
@@ -190,22 +192,22 @@ impl Page {
                     rows.insert(self.row(table.id, row.keys.clone()));
                 }
             }
-            if let Some(shape) = &place.array().shape {
-                for part in [place.file.package.as_str(), TOTAL] {
+            if let Some(shape) = &occurrence.array().shape {
+                for part in [occurrence.file.package.as_str(), TOTAL] {
                     let is_rare = frequent.get(part).is_some_and(|frequent| !frequent.contains(shape));
                     if is_rare {
                         rows.insert(self.row(SHAPES, vec![format!("{REST_OF_SHAPES} ({part})")]));
                     }
                 }
             }
-            listed.push(json!([files.len() - 1, place.assignment.line, place.array().array, rows]));
+            samples.push(json!([files.len() - 1, occurrence.assignment.line, occurrence.array().array, rows]));
         }
-        json!({ "rows": self.names, "files": files, "places": listed })
+        json!({ "rows": self.names, "files": files, "places": samples })
     }
 
-    fn hypothesis_view(&mut self, one: &Hypothesis) -> Value {
-        let (number, row) = (one.number, self.hypothesis(one.number));
-        context! { number => number, statement => one.statement, count => one.count, row => row }
+    fn hypothesis_view(&mut self, hypothesis: &Hypothesis) -> Value {
+        let (number, row) = (hypothesis.number, self.hypothesis(hypothesis.number));
+        context! { number => number, statement => hypothesis.statement, count => hypothesis.count, row => row }
     }
 
     fn hypothesis(&mut self, number: u8) -> usize {
@@ -221,6 +223,6 @@ fn frequent_shapes(tables: &StudyTables) -> BTreeSet<&String> {
 
 /// Returns the label of a table row, made by joining its key cells. Cells that are `-` are omitted.
 fn label(keys: &[String]) -> String {
-    let telling: Vec<&str> = keys.iter().map(String::as_str).filter(|key| *key != "-").collect();
-    telling.join(" · ")
+    let filled_cells: Vec<&str> = keys.iter().map(String::as_str).filter(|key| *key != "-").collect();
+    filled_cells.join(" · ")
 }

@@ -44,13 +44,13 @@ pub fn render(
     format: SurveyFormat,
     extent: LevelOfDetail,
     heading: &Heading,
-    places: Option<&FirstOccurrences>,
+    occurrences: Option<&FirstOccurrences>,
 ) -> String {
     match format {
         SurveyFormat::Full => full::render(study, extent),
         SurveyFormat::Json => json::render(study),
         SurveyFormat::Csv => csv::render(study),
-        SurveyFormat::Html => html::render(study, heading, places),
+        SurveyFormat::Html => html::render(study, heading, occurrences),
         SurveyFormat::Rows => String::new(),
     }
 }

@@ -13,19 +13,24 @@ pub(super) fn picture(shape: &str) -> Option<Picture> {
         return None;
     }
     // Higher dimensions need not be drawn if all their offsets are 0.
-    let shown: Vec<usize> = match rank {
+    let dimensions: Vec<usize> = match rank {
         0..=3 => (0..rank).collect(),
-        _ => (0..rank).filter(|&at| points.iter().any(|point| point[at].is_some_and(|offset| offset != 0))).collect(),
+        _ => (0..rank)
+            .filter(|&dimension| points.iter().any(|point| point[dimension].is_some_and(|offset| offset != 0)))
+            .collect(),
     };
-    let mut shown = shown;
-    if shown.is_empty() {
-        shown.push(0);
+    let mut dimensions = dimensions;
+    if dimensions.is_empty() {
+        dimensions.push(0);
     }
-    if shown.len() > 3 {
+    if dimensions.len() > 3 {
         return None;
     }
-    let projected = points.iter().map(|point| shown.iter().map(|&at| point[at]).collect()).collect();
-    Some(StencilGrid { points: projected, axes: shown.into_iter().map(axis_name).collect(), marked: None }.picture())
+    let projected = points.iter().map(|point| dimensions.iter().map(|&dimension| point[dimension]).collect()).collect();
+    Some(
+        StencilGrid { points: projected, axes: dimensions.into_iter().map(axis_name).collect(), marked: None }
+            .picture(),
+    )
 }
 
 /// Returns the label of a picture's axis: `i` for dimension 0, `j` for dimension 1, and so on.
@@ -55,7 +60,7 @@ mod tests {
     #[test]
     fn dimensions_without_offsets_are_left_out() {
         assert_eq!(count("(0,0,0,0) (0,0,0,1)", "read"), 2);
-        assert!(picture("(0,0,0,0) (0,0,0,1)").is_some_and(|one| one.drawing.contains("l →")));
+        assert!(picture("(0,0,0,0) (0,0,0,1)").is_some_and(|image| image.drawing.contains("l →")));
         assert_eq!(picture("(1,1,1,1)"), None);
         assert_eq!(picture("more than 125 points in 2D"), None);
         assert!(picture("(0,0,0,0)").is_some());
@@ -64,8 +69,8 @@ mod tests {
     #[test]
     fn distant_points_are_omitted() {
         assert_eq!(count("(0) (100)", "read"), 1);
-        assert!(picture("(0) (100)").is_some_and(|one| one.drawing.contains("+1 far off")));
-        assert!(picture("(0) (1)").is_some_and(|one| !one.drawing.contains("far off")));
+        assert!(picture("(0) (100)").is_some_and(|image| image.drawing.contains("+1 far off")));
+        assert!(picture("(0) (1)").is_some_and(|image| !image.drawing.contains("far off")));
         assert_eq!(count("(0,0,0) (0,0,50)", "read"), 1);
     }
 }

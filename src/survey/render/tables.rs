@@ -140,22 +140,23 @@ impl TableRow {
     }
 }
 
-/// Returns `count` as a percentage of `whole`. The function is safe to call with a `whole` of 0.
-pub fn percentage(count: u64, whole: u64) -> f64 {
-    if whole == 0 { 0.0 } else { 100.0 * count as f64 / whole as f64 }
+/// Returns `count` as a percentage of `total`. The function is safe to call with a `total` of 0.
+pub fn percentage(count: u64, total: u64) -> f64 {
+    if total == 0 { 0.0 } else { 100.0 * count as f64 / total as f64 }
 }
 
 /// Returns the percentage rounded to two decimals, for machine-readable output.
-fn rounded(count: u64, whole: u64) -> f64 {
-    (percentage(count, whole) * 100.0).round() / 100.0
+fn rounded(count: u64, total: u64) -> f64 {
+    (percentage(count, total) * 100.0).round() / 100.0
 }
 
 impl StudyTables {
     /// Builds all tables from the counts.
     pub fn new(counts: &Counts) -> Self {
         let computations = counts.computations();
-        let hypotheses = (1..).zip(HYPOTHESES).map(|(number, (statement, holds))| {
-            let count = counts.categories.iter().filter(|(category, _)| holds(category)).map(|(_, count)| count).sum();
+        let hypotheses = (1..).zip(HYPOTHESES).map(|(number, (statement, predicate))| {
+            let count =
+                counts.categories.iter().filter(|(category, _)| predicate(category)).map(|(_, count)| count).sum();
             Hypothesis { number, statement, count, percent: rounded(count, computations) }
         });
         let mut tables = of_categories(&counts.categories);
@@ -182,21 +183,21 @@ impl StudyTables {
 fn table(
     id: &'static str,
     title: &'static str,
-    whole: TableTotal,
+    total_kind: TableTotal,
     columns: &[&'static str],
     mut rows: Vec<TableRow>,
 ) -> Table {
     let total = rows.iter().map(|row| row.count).sum();
     rows.iter_mut().for_each(|row| row.percent = rounded(row.count, total));
-    Table { id, title, whole, columns: columns.to_vec(), total, rows }
+    Table { id, title, whole: total_kind, columns: columns.to_vec(), total, rows }
 }
 
 /// Returns a histogram whose keys are the results of `key`, adding up the counts of the entries that map to the same
 /// key.
 fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeMap<K, u64> {
     let mut groups = BTreeMap::new();
-    for (thing, count) in histogram {
-        *groups.entry(key(thing)).or_default() += count;
+    for (item, count) in histogram {
+        *groups.entry(key(item)).or_default() += count;
     }
     groups
 }
@@ -214,11 +215,11 @@ fn rows<T, const N: usize>(
     keyed.into_iter().map(row).collect()
 }
 
-/// Builds one table row for each value that `number` returns for the histogram's items. All values from `most` upward
+/// Builds one table row for each value that `number` returns for the histogram's items. All values from `maximum` upward
 /// share one row.
-fn numbers<T>(histogram: &Histogram<T>, most: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
-    let counts = grouped(histogram, |thing| number(thing).min(most));
-    let label = |number: u32| if number == most { format!("{number} or more") } else { number.to_string() };
+fn numbers<T>(histogram: &Histogram<T>, maximum: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
+    let counts = grouped(histogram, |item| number(item).min(maximum));
+    let label = |number: u32| if number == maximum { format!("{number} or more") } else { number.to_string() };
     counts.into_iter().map(|(number, count)| TableRow::new(&[&label(number)], "", count)).collect()
 }
 
@@ -304,12 +305,12 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
         _ => ["other", "-"],
     };
     vec![
-        computations("left", "Left sides", &["left side"], rows(categories, left, |one| [one.left.name()])),
+        computations("left", "Left sides", &["left side"], rows(categories, left, |category| [category.left.name()])),
         computations(
             "right",
             "Right sides (hypothesis 1)",
             &["right side"],
-            rows(categories, right, |one| [one.right.name()]),
+            rows(categories, right, |category| [category.right.name()]),
         ),
         computations(
             "patterns",
@@ -347,12 +348,12 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
 /// Returns the tables whose rows are numeric values, such as the rank of the array.
 fn of_numbers(counts: &Counts) -> [Table; 4] {
     use TableTotal::{Assignments, Computations};
-    let one = |id, title, whole, column, histogram: &Histogram<u32>, most| {
-        table(id, title, whole, &[column], numbers(histogram, most, |&number| number))
+    let number_table = |id, title, total_kind, column, histogram: &Histogram<u32>, maximum| {
+        table(id, title, total_kind, &[column], numbers(histogram, maximum, |&number| number))
     };
     let (flow_title, flow_column) = ("Other assignments whose values an assignment uses", "assignments before it");
     [
-        one(
+        number_table(
             "dimensionality",
             "Dimensions of the array",
             Computations,
@@ -360,15 +361,29 @@ fn of_numbers(counts: &Counts) -> [Table; 4] {
             &counts.dimensionality,
             MAX_DIMENSIONS,
         ),
-        one("subscripts", "References to the array", Computations, "references", &counts.subscripts, MAX_SUBSCRIPTS),
-        one("arrays", "Arrays whose values an assignment uses", Assignments, "arrays", &counts.arrays, MAX_ARRAYS),
-        one("flow-lengths", flow_title, Assignments, flow_column, &counts.flow_lengths, MAX_FLOW_LENGTH),
+        number_table(
+            "subscripts",
+            "References to the array",
+            Computations,
+            "references",
+            &counts.subscripts,
+            MAX_SUBSCRIPTS,
+        ),
+        number_table(
+            "arrays",
+            "Arrays whose values an assignment uses",
+            Assignments,
+            "arrays",
+            &counts.arrays,
+            MAX_ARRAYS,
+        ),
+        number_table("flow-lengths", flow_title, Assignments, flow_column, &counts.flow_lengths, MAX_FLOW_LENGTH),
     ]
 }
 
 fn shapes(counts: &Counts) -> Table {
-    let all = counts.shapes.iter().map(|(shape, &count)| TableRow::new(&[shape], "", count)).collect();
-    let mut rows = by_count(all);
+    let shape_rows = counts.shapes.iter().map(|(shape, &count)| TableRow::new(&[shape], "", count)).collect();
+    let mut rows = by_count(shape_rows);
     let rarer = rows.split_off(FREQUENT_SHAPES.min(rows.len()));
     let rare: u64 = rarer.iter().map(|row| row.count).sum();
     let rest = TableRow::new(&[&format!("{} {REST_OF_SHAPES}", rarer.len())], "", rare);
@@ -408,33 +423,35 @@ fn of_specifications(counts: &Counts) -> [Table; 5] {
             "kinds",
             "Kinds of specifications",
             &["kind", "bound"],
-            rows(classes, kinds, |one| [if one.is_stencil { "stencil" } else { "access" }, one.bound.name()]),
+            rows(classes, kinds, |class| [if class.is_stencil { "stencil" } else { "access" }, class.bound.name()]),
         ),
         specifications(
             "actions",
             "Regions of specifications",
             &["region", "intervals"],
-            rows(classes, actions, |one| {
-                [one.action.name(), if one.has_hole { "nonpointed" } else { "with the origin" }]
+            rows(classes, actions, |class| {
+                [class.action.name(), if class.has_hole { "nonpointed" } else { "with the origin" }]
             }),
         ),
         specifications(
             "read-once",
             "readOnce in specifications",
             &["modifier"],
-            rows(classes, [true, false].map(|once| (modifier(once), "")), |one| modifier(one.read_once)),
+            rows(classes, [true, false].map(|is_read_once| (modifier(is_read_once), "")), |class| {
+                modifier(class.read_once)
+            }),
         ),
         specifications(
             "products",
             "Occurrences of * in a specification",
             &["occurrences"],
-            numbers(classes, MAX_OPERATORS, |one| one.products),
+            numbers(classes, MAX_OPERATORS, |class| class.products),
         ),
         specifications(
             "sums",
             "Occurrences of + in a specification",
             &["occurrences"],
-            numbers(classes, MAX_OPERATORS, |one| one.sums),
+            numbers(classes, MAX_OPERATORS, |class| class.sums),
         ),
     ]
 }

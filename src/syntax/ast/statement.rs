@@ -343,13 +343,13 @@ impl StatementKind {
             if let StatementContent::Associations(associations) = self.content() { associations } else { &[] };
         let selector =
             if let StatementContent::Selector(selector) = self.content() { Some(&selector.selector) } else { None };
-        associations.iter().map(|one| &one.selector).chain(selector)
+        associations.iter().map(|association| &association.selector).chain(selector)
     }
 
     /// Returns the declared entities that have a shape (R815). The shape follows the entity's name, or else comes from
     /// a DIMENSION attribute.
     pub fn shapes(&self) -> Vec<(&Entity, &ArraySpec)> {
-        let (entities, of_all): (Vec<&Entity>, Option<&ArraySpec>) = match self.content() {
+        let (entities, shared_shape): (Vec<&Entity>, Option<&ArraySpec>) = match self.content() {
             StatementContent::Declarations(declarations) => {
                 // Records, of which there may be several, have no attributes.
                 let attributes = declarations.iter().flat_map(|declaration| &declaration.attributes);
@@ -366,7 +366,7 @@ impl StatementKind {
             | StatementContent::Selector(_)
             | StatementContent::Other => return Vec::new(),
         };
-        entities.into_iter().filter_map(|entity| Some((entity, entity.shape.as_ref().or(of_all)?))).collect()
+        entities.into_iter().filter_map(|entity| Some((entity, entity.shape.as_ref().or(shared_shape)?))).collect()
     }
 
     fn content(&self) -> StatementContent<'_> {
@@ -465,8 +465,10 @@ impl Subprogram {
     /// Returns whether the subprogram is declared to be pure (R1527, clause 15.7): PURE, SIMPLE, or ELEMENTAL and not
     /// IMPURE.
     pub fn is_pure(&self) -> bool {
-        let has = |prefix: Prefix| self.prefixes.contains(&prefix);
-        has(Prefix::Pure) || has(Prefix::Simple) || (has(Prefix::Elemental) && !has(Prefix::Impure))
+        let has_prefix = |prefix: Prefix| self.prefixes.contains(&prefix);
+        has_prefix(Prefix::Pure)
+            || has_prefix(Prefix::Simple)
+            || (has_prefix(Prefix::Elemental) && !has_prefix(Prefix::Impure))
     }
 }
 

@@ -75,8 +75,9 @@ impl Tree {
 
     /// Returns whether a statement is in a WHERE or FORALL construct, so that it may assign only some array elements.
     pub fn is_masked(&self, id: StatementId) -> bool {
-        self.construct_of[id]
-            .is_some_and(|of| matches!(self.constructs[of].kind, ConstructKind::Where | ConstructKind::Forall))
+        self.construct_of[id].is_some_and(|construct| {
+            matches!(self.constructs[construct].kind, ConstructKind::Where | ConstructKind::Forall)
+        })
     }
 
     /// Returns whether an expression is a character constant that ends with a blank.
@@ -96,11 +97,12 @@ impl Tree {
         if self.is_from_macro(statement) && self.is_inside_word(span) {
             return None;
         }
-        let (name, written) = (self.names.text(name), self.source.texts.bytes(span));
-        if written.eq_ignore_ascii_case(name.as_bytes()) {
-            return Some(String::from_utf8_lossy(written));
+        let (name, spelling) = (self.names.text(name), self.source.texts.bytes(span));
+        if spelling.eq_ignore_ascii_case(name.as_bytes()) {
+            return Some(String::from_utf8_lossy(spelling));
         }
-        let joined: String = written.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
+        let joined: String =
+            spelling.iter().filter(|&&byte| is_name_byte(byte)).map(|&byte| char::from(byte)).collect();
         joined.eq_ignore_ascii_case(name).then_some(Cow::Owned(joined))
     }
 
@@ -112,8 +114,9 @@ impl Tree {
     /// Returns whether a name character directly precedes or follows a span in the source. This can happen for a name
     /// that a macro produces.
     fn is_inside_word(&self, span: Span) -> bool {
-        let in_word =
-            |at| self.source.texts.bytes(Span::new(at, at + 1)).first().is_some_and(|&byte| is_name_byte(byte));
+        let in_word = |offset| {
+            self.source.texts.bytes(Span::new(offset, offset + 1)).first().is_some_and(|&byte| is_name_byte(byte))
+        };
         in_word(span.end) || span.start.checked_sub(1).is_some_and(in_word)
     }
 

@@ -41,7 +41,8 @@ impl Directives {
         let Some((joined, text)) = join(&tree.source) else { return Directives::default() };
         let context = ParseContext::new(&text, ParsedStatements::All);
         context.names.replace(tree.names.clone());
-        let all: IndexVec<_, _> = joined.into_iter().map(|directive| parse::directive(&context, directive)).collect();
-        Directives { regions: regions::attach(tree, &all), all, names: context.names.into_inner() }
+        let directives: IndexVec<_, _> =
+            joined.into_iter().map(|directive| parse::directive(&context, directive)).collect();
+        Directives { regions: regions::attach(tree, &directives), all: directives, names: context.names.into_inner() }
     }
 }

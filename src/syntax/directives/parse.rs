@@ -101,8 +101,8 @@ fn clause_name<'i>(
     if length == 0 {
         return Err(DirectiveFault::Syntax(format!("Expected a clause, but found '{}'", first_word(input))));
     }
-    let fits = |name: &str| input.starts_with(name.as_bytes()) && (cx.fixed_form() || name.len() == length);
-    match vocabulary::clauses(api).filter(|(name, _)| fits(name)).max_by_key(|(name, _)| name.len()) {
+    let is_match = |name: &str| input.starts_with(name.as_bytes()) && (cx.fixed_form() || name.len() == length);
+    match vocabulary::clauses(api).filter(|(name, _)| is_match(name)).max_by_key(|(name, _)| name.len()) {
         Some((name, syntax)) => Ok((blank(&input[name.len()..]), name, syntax)),
         None => Err(DirectiveFault::UnknownClause(first_word(input), cx.span(input, &input[length..]))),
     }
@@ -214,14 +214,14 @@ fn list_item<'i>(cx: &ParseContext<'_>, is_variable: bool, input: Input<'i>) -> 
 /// that is not in nested parentheses.
 fn extent(input: Input<'_>) -> (usize, Option<usize>) {
     let (mut depth, mut colon, mut quote) = (0_usize, None, None);
-    for (at, &byte) in input.iter().enumerate() {
+    for (offset, &byte) in input.iter().enumerate() {
         match (quote, byte) {
             (Some(open), _) if open == byte => quote = None,
             (None, b'\'' | b'"') => quote = Some(byte),
             (None, b'(' | b'[') => depth += 1,
-            (None, b')' | b']') if depth == 0 => return (at, colon),
+            (None, b')' | b']') if depth == 0 => return (offset, colon),
             (None, b')' | b']') => depth -= 1,
-            (None, b':') if depth == 0 => colon = Some(at),
+            (None, b':') if depth == 0 => colon = Some(offset),
             _ => {}
         }
     }

@@ -42,8 +42,9 @@ fn power(base: i64, exponent: i64) -> Option<i64> {
 
 /// Compares two strings, padding the shorter one with blanks (Fortran 2023, 10.1.5.5.1).
 pub fn compare_strings(left: &[u8], right: &[u8]) -> Ordering {
-    let padded = |text: &[u8], at: usize| text.get(at).copied().unwrap_or(b' ');
-    let mut orders = (0..left.len().max(right.len())).map(|at| padded(left, at).cmp(&padded(right, at)));
+    let padded = |text: &[u8], position: usize| text.get(position).copied().unwrap_or(b' ');
+    let mut orders =
+        (0..left.len().max(right.len())).map(|position| padded(left, position).cmp(&padded(right, position)));
     orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
 }
 
@@ -104,16 +105,16 @@ impl Evaluation {
     /// Evaluates an elemental or kind function on integers. Returns `None` for any other function, or on overflow.
     pub fn of_scalars(self, values: &[i64]) -> Option<i64> {
         match (self, values) {
-            (Evaluation::Maximum, many) => many.iter().copied().max(),
-            (Evaluation::Minimum, many) => many.iter().copied().min(),
+            (Evaluation::Maximum, operands) => operands.iter().copied().max(),
+            (Evaluation::Minimum, operands) => operands.iter().copied().min(),
             (Evaluation::Magnitude, &[value]) => value.checked_abs(),
             // The kind of the result does not affect the value.
             (Evaluation::Integer, &[value, ..]) => Some(value),
             (Evaluation::Remainder, &[value, modulus]) => value.checked_rem(modulus),
             (Evaluation::Modulo, &[value, modulus]) => {
                 let remainder = value.checked_rem(modulus)?;
-                let other_side = remainder != 0 && (remainder < 0) != (modulus < 0);
-                if other_side { remainder.checked_add(modulus) } else { Some(remainder) }
+                let has_opposite_sign = remainder != 0 && (remainder < 0) != (modulus < 0);
+                if has_opposite_sign { remainder.checked_add(modulus) } else { Some(remainder) }
             }
             (Evaluation::Sign, &[value, sign]) => {
                 let magnitude = value.checked_abs()?;

@@ -13,8 +13,8 @@ pub enum LibraryProcedure {
 /// Returns the arguments that the library procedure with this lower-case name may change, or `None` if no known library
 /// has the procedure.
 pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
-    let found = of_types(name).or_else(|| listed(OTHER, name)).map(LibraryProcedure::Changes);
-    found.or_else(|| {
+    let procedure = of_types(name).or_else(|| listed(OTHER, name)).map(LibraryProcedure::Changes);
+    procedure.or_else(|| {
         let mut prefixes = [MPI, NETCDF, OPENMP].into_iter().flatten();
         (prefixes.any(|prefix| name.starts_with(prefix)) || is_of_lapack(name))
             .then_some(LibraryProcedure::ChangesArguments)
@@ -42,14 +42,14 @@ fn is_of_lapack(name: &str) -> bool {
     const COMPUTATIONS: &str = "brd con edc eqr equ erf ev evc evd evr evx gqr gst gtr gv gvd gvx hrd lqf ls lsd lse lss lsy \
         mqr mtr qp3 qrf rfs sdd sv svd svx trd trf tri trs";
     let typed = name.strip_prefix('p').unwrap_or(name).strip_prefix(['s', 'd', 'c', 'z']);
-    let is_among = |word: &str, words: &str| words.split(' ').any(|one| one == word);
+    let is_among = |word: &str, words: &str| words.split(' ').any(|candidate| candidate == word);
     typed
         .and_then(|rest| rest.split_at_checked(2))
         .is_some_and(|(matrix, computation)| is_among(matrix, MATRICES) && is_among(computation, COMPUTATIONS))
 }
 
 fn listed(table: &'static [(&'static str, &'static [usize])], name: &str) -> Option<&'static [usize]> {
-    table.binary_search_by_key(&name, |(listed, _)| listed).ok().map(|at| table[at].1)
+    table.binary_search_by_key(&name, |(procedure_name, _)| procedure_name).ok().map(|index| table[index].1)
 }
 
 /// The BLAS procedures, without their type letter, each with the positions of the arguments that it changes.

@@ -23,8 +23,8 @@ pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType
 /// Returns the intrinsic function with this generic or specific name, which must be in lower case.
 pub fn function(name: &str) -> Option<&'static Intrinsic> {
     find(functions::GENERIC, name).or_else(|| {
-        let at = functions::SPECIFIC.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
-        find(functions::GENERIC, functions::SPECIFIC[at].1)
+        let index = functions::SPECIFIC.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
+        find(functions::GENERIC, functions::SPECIFIC[index].1)
     })
 }
 
@@ -39,5 +39,5 @@ pub fn procedure(name: &str) -> Option<&'static Intrinsic> {
 }
 
 fn find(table: &'static [Intrinsic], name: &str) -> Option<&'static Intrinsic> {
-    table.binary_search_by(|row| row.name.cmp(name)).ok().map(|at| &table[at])
+    table.binary_search_by(|row| row.name.cmp(name)).ok().map(|index| &table[index])
 }

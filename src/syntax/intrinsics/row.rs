@@ -139,7 +139,7 @@ impl Intrinsic {
     /// order.
     pub fn actual(&self, dummy: usize, list: &ArgumentList, names: &NameTable) -> Option<usize> {
         let keywords = || self.arguments.iter().map(|dummy| dummy.name);
-        (0..list.items.len()).find(|&at| list.items[at].dummy(at, keywords(), names) == Some(dummy))
+        (0..list.items.len()).find(|&position| list.items[position].dummy(position, keywords(), names) == Some(dummy))
     }
 }
 

@@ -49,7 +49,11 @@ fn the_tables_are_sorted_and_names_are_unique() {
     }
     assert!(functions::SPECIFIC.windows(2).all(|pair| pair[0].0 < pair[1].0));
     let generic: BTreeSet<&str> = functions::GENERIC.iter().map(|row| row.name).collect();
-    assert!(functions::SPECIFIC.iter().all(|(specific, of)| generic.contains(of) && !generic.contains(specific)));
+    assert!(
+        functions::SPECIFIC
+            .iter()
+            .all(|(specific, generic_name)| generic.contains(generic_name) && !generic.contains(specific))
+    );
 }
 
 #[test]
@@ -87,14 +91,14 @@ fn optional_arguments_are_last_and_keywords_unique() {
 
 #[test]
 fn arguments_are_those_of_the_standard() {
-    let written = |row: &Intrinsic| {
-        let one = |dummy: &IntrinsicDummy| format!("{}{}", dummy.name, if dummy.is_optional { "?" } else { "" });
-        row.arguments.iter().map(one).collect::<Vec<_>>().join(" ")
+    let signature = |row: &Intrinsic| {
+        let dummy_text = |dummy: &IntrinsicDummy| format!("{}{}", dummy.name, if dummy.is_optional { "?" } else { "" });
+        row.arguments.iter().map(dummy_text).collect::<Vec<_>>().join(" ")
     };
-    assert_eq!(written(known("maxloc")), "array dim? mask? kind? back?");
-    assert_eq!(written(known("eoshift")), "array shift boundary? dim?");
-    assert_eq!(written(known("spread")), "source dim ncopies");
-    assert_eq!(written(known("selected_real_kind")), "p? r? radix?");
+    assert_eq!(signature(known("maxloc")), "array dim? mask? kind? back?");
+    assert_eq!(signature(known("eoshift")), "array shift boundary? dim?");
+    assert_eq!(signature(known("spread")), "source dim ncopies");
+    assert_eq!(signature(known("selected_real_kind")), "p? r? radix?");
     let intents = |name: &str| {
         let row = subroutine(name).expect("a subroutine");
         row.arguments.iter().map(|dummy| dummy.intent).collect::<Vec<Intent>>()
@@ -113,15 +117,15 @@ fn arguments_are_those_of_the_standard() {
         IntrinsicClass::Transformational,
     ];
     let changes = |row: &&Intrinsic| row.arguments.iter().any(|dummy| dummy.intent != In);
-    let changing = functions::GENERIC.iter().filter(|row| pure.contains(&row.class)).filter(changes);
-    assert_eq!(changing.map(|row| row.name).collect::<Vec<_>>(), ["next", "previous"]);
+    let modifying_functions = functions::GENERIC.iter().filter(|row| pure.contains(&row.class)).filter(changes);
+    assert_eq!(modifying_functions.map(|row| row.name).collect::<Vec<_>>(), ["next", "previous"]);
 }
 
 #[test]
 fn shapes_follow_from_what_functions_do() {
     let with_dim = functions::GENERIC.iter().filter(|row| row.position("dim").is_some());
     for row in with_dim {
-        let known = [
+        let expected_shapes = [
             ResultShape::Reduction,
             ResultShape::Location,
             ResultShape::Bounds,
@@ -129,7 +133,7 @@ fn shapes_follow_from_what_functions_do() {
             ResultShape::Spread,
             ResultShape::Unknown,
         ];
-        assert!(known.contains(&row.shape) || row.name == "size", "{}", row.name);
+        assert!(expected_shapes.contains(&row.shape) || row.name == "size", "{}", row.name);
     }
     assert_eq!(known("dot_product").shape, ResultShape::VectorProduct);
     assert_eq!(known("merge").shape, ResultShape::Elemental);
@@ -138,7 +142,8 @@ fn shapes_follow_from_what_functions_do() {
 
 #[test]
 fn functions_of_integers_have_their_values() {
-    let value = |name: &str, arguments: &[i64]| known(name).evaluation.and_then(|it| it.of_scalars(arguments));
+    let value =
+        |name: &str, arguments: &[i64]| known(name).evaluation.and_then(|evaluation| evaluation.of_scalars(arguments));
     let cases: &[(&str, &[i64], Option<i64>)] = &[
         ("max", &[3, 9, -4], Some(9)),
         ("min0", &[3, 9, -4], Some(-4)),
@@ -172,7 +177,8 @@ fn functions_of_integers_have_their_values() {
 
 #[test]
 fn reductions_have_their_values() {
-    let value = |name: &str, elements: &[i64]| known(name).evaluation.and_then(|it| it.of_elements(elements));
+    let value =
+        |name: &str, elements: &[i64]| known(name).evaluation.and_then(|evaluation| evaluation.of_elements(elements));
     assert_eq!(value("maxval", &[3, 9, -4]), Some(9));
     assert_eq!(value("minval", &[3, 9, -4]), Some(-4));
     assert_eq!((value("sum", &[3, 9, -4]), value("sum", &[])), (Some(8), Some(0)));

@@ -112,17 +112,17 @@ impl Builder {
         match block_role(&self.tree, id) {
             BlockRole::Plain => self.plain(id),
             BlockRole::Stray => self.belong(id),
-            BlockRole::Suspect(of) => {
-                self.forgiven[of as usize] += 1;
+            BlockRole::Suspect(end_kind) => {
+                self.forgiven[end_kind as usize] += 1;
                 self.belong(id);
             }
             BlockRole::Opens(kind) => self.open_construct(id, kind),
             BlockRole::Continues(kind, keywords) => self.add_header(id, kind, keywords),
             BlockRole::Contains => self.contains(id),
             BlockRole::Ends(None) => self.end_of_unit(id, None),
-            BlockRole::Ends(Some(of)) => match construct_kinds(of) {
-                [] => self.end_of_unit(id, Some(of)),
-                kinds => self.end_of_construct(id, of, kinds),
+            BlockRole::Ends(Some(end_kind)) => match construct_kinds(end_kind) {
+                [] => self.end_of_unit(id, Some(end_kind)),
+                kinds => self.end_of_construct(id, end_kind, kinds),
             },
             BlockRole::Procedure(kind) => self.open_procedure(id, kind),
             BlockRole::ProcedureNames { module } => self.procedure_names(id, module),
@@ -230,10 +230,10 @@ impl Builder {
     pub(super) fn close_unended(&mut self, before: StatementId) {
         let Some(&id) = self.open.last() else { return };
         let opening = self.opening(id);
-        let what = construct_text(&self.tree, id);
+        let description = construct_text(&self.tree, id);
         let text = match loop_label(&self.tree.statements[opening]) {
-            Some(label) => format!("{what} has no statement with label {label}"),
-            None => format!("{what} has no {}", end_text(end_of(self.kind(id)))),
+            Some(label) => format!("{description} has no statement with label {label}"),
+            None => format!("{description} has no {}", end_text(end_of(self.kind(id)))),
         };
         self.note_at(opening, text);
         self.close_construct(None, before_it(before));
@@ -249,21 +249,21 @@ impl Builder {
 
     /// Reports an END or a header such as ELSE that has no matching opening statement, unless an earlier unparsed
     /// statement may have been that opening statement.
-    pub(super) fn note_surplus(&mut self, id: StatementId, of: EndOf, text: String) {
-        match &mut self.forgiven[of as usize] {
+    pub(super) fn note_surplus(&mut self, id: StatementId, end_kind: EndOf, text: String) {
+        match &mut self.forgiven[end_kind as usize] {
             0 => self.note_at(id, text),
             suspects => *suspects -= 1,
         }
     }
 
     /// Handles END IF and similar statements.
-    fn end_of_construct(&mut self, id: StatementId, of: EndOf, kinds: &[ConstructKind]) {
-        self.leave_interface_body(id, of);
+    fn end_of_construct(&mut self, id: StatementId, end_kind: EndOf, kinds: &[ConstructKind]) {
+        self.leave_interface_body(id, end_kind);
         let Some(construct) = self.unwind_to(id, kinds) else {
-            self.note_surplus(id, of, format!("{} without its opening statement", end_text(of)));
+            self.note_surplus(id, end_kind, format!("{} without its opening statement", end_text(end_kind)));
             return self.belong(id);
         };
-        self.compare_names(id, construct, of);
+        self.compare_names(id, construct, end_kind);
         self.belong(id);
         self.close_construct(Some(id), id);
     }
@@ -289,21 +289,22 @@ impl Builder {
         if !ends_labelled && !kinds.iter().any(|kind| unit.has(*kind)) {
             return None;
         }
-        let own = self.own_constructs();
-        let fits = |construct: ConstructId| {
+        let open_constructs = self.own_constructs();
+        let is_match = |construct: ConstructId| {
             let label = loop_label(&self.tree.statements[self.opening(construct)]);
             kinds.contains(&self.kind(construct)) && (label.is_none() || label == statement.label)
         };
-        let innermost = own.iter().rposition(|&construct| fits(construct))?;
+        let innermost = open_constructs.iter().rposition(|&construct| is_match(construct))?;
         // An END whose name differs from the innermost construct's ends an outer construct with that name, if there is
         // one.
         let name = end_name(statement).filter(|name| unit.has_name(*name));
-        let namesake = |&construct: &ConstructId| fits(construct) && construct_name(&self.tree, construct) == name;
-        let wanted = match name {
-            Some(_) => own.iter().rposition(namesake).unwrap_or(innermost),
+        let is_namesake =
+            |&construct: &ConstructId| is_match(construct) && construct_name(&self.tree, construct) == name;
+        let target_index = match name {
+            Some(_) => open_constructs.iter().rposition(is_namesake).unwrap_or(innermost),
             None => innermost,
         };
-        for _ in wanted + 1..own.len() {
+        for _ in target_index + 1..open_constructs.len() {
             self.close_unended(id);
         }
         self.innermost()
@@ -332,13 +333,13 @@ impl Builder {
     }
 
     /// Reports an END whose name differs from that of the construct.
-    fn compare_names(&mut self, id: StatementId, construct: ConstructId, of: EndOf) {
+    fn compare_names(&mut self, id: StatementId, construct: ConstructId, end_kind: EndOf) {
         let Some(name) = end_name(&self.tree.statements[id]) else { return };
-        if of == EndOf::Interface || construct_name(&self.tree, construct) == Some(name) {
+        if end_kind == EndOf::Interface || construct_name(&self.tree, construct) == Some(name) {
             return;
         }
         let name = self.tree.names.text(name).to_owned();
-        self.note_at(id, format!("{} '{name}' ends {}", end_text(of), construct_text(&self.tree, construct)));
+        self.note_at(id, format!("{} '{name}' ends {}", end_text(end_kind), construct_text(&self.tree, construct)));
     }
 
     /// Returns the unit that `id` belongs to. Opens a main program without PROGRAM if no unit is open.

@@ -40,11 +40,11 @@ type Deferred = (StatementId, Rc<DeclarationNames>);
 /// use. Every name that a remaining statement mentions keeps its meaning.
 pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
     let (mut tree, deferred) = parse_first_copies(source);
-    let by_unit = deferred.chunk_by(|(one, _), (next, _)| tree.unit_of[*one] == tree.unit_of[*next]);
-    let needed: Vec<StatementId> = by_unit.flat_map(|deferred| needed(&tree, deferred)).collect();
+    let by_unit = deferred.chunk_by(|(previous, _), (next, _)| tree.unit_of[*previous] == tree.unit_of[*next]);
+    let needed_statements: Vec<StatementId> = by_unit.flat_map(|deferred| needed(&tree, deferred)).collect();
     let context = ParseContext::new(&tree.source, ParsedStatements::All);
     context.names.replace(std::mem::take(&mut tree.names));
-    for id in needed {
+    for id in needed_statements {
         tree.statements[id] = statement(&context, &tree.source.statements[id.index()]);
     }
     tree.names = context.names.into_inner();
@@ -55,10 +55,10 @@ pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
 fn parse_first_copies(source: Prescanned) -> (Tree, Vec<Deferred>) {
     let context = ParseContext::new(&source, ParsedStatements::All);
     let (mut statements, mut deferred) = (IndexVec::with_capacity(source.statements.len()), Vec::new());
-    let mut known: FxHashMap<&[u8], Rc<DeclarationNames>> = FxHashMap::default();
+    let mut names_by_text: FxHashMap<&[u8], Rc<DeclarationNames>> = FxHashMap::default();
     for logical in &source.statements {
         let included = (!source.texts.in_root(logical.span)).then(|| source.text(logical));
-        if let Some(names) = included.and_then(|text| known.get(text)) {
+        if let Some(names) = included.and_then(|text| names_by_text.get(text)) {
             let kind = StatementKind::Common(Vec::new());
             let empty = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
             deferred.push((statements.push(empty), Rc::clone(names)));
@@ -69,7 +69,8 @@ fn parse_first_copies(source: Prescanned) -> (Tree, Vec<Deferred>) {
             && let Some(declared) = declared_names(&parsed.kind, text)
             && let Some(mentioned) = mentioned_names(&context.names.borrow(), std::slice::from_ref(&parsed))
         {
-            known.insert(text, Rc::new(DeclarationNames { declared, mentioned: mentioned.into_iter().collect() }));
+            names_by_text
+                .insert(text, Rc::new(DeclarationNames { declared, mentioned: mentioned.into_iter().collect() }));
         }
         statements.push(parsed);
     }
@@ -90,21 +91,21 @@ fn declared_names(kind: &StatementKind, text: &[u8]) -> Option<Vec<Name>> {
     }
     let StatementKind::TypeDeclaration(declaration) = kind else { return None };
     // The block builder may read `real function f(n)` in another way, and an object of a derived type may be finalised.
-    let is_plain = matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { .. })
+    let is_plain_declaration = matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { .. })
         && memmem::find(text, b"function").is_none();
-    is_plain.then(|| declaration.entities.iter().map(|entity| entity.name.name).collect())
+    is_plain_declaration.then(|| declaration.entities.iter().map(|entity| entity.name.name).collect())
 }
 
 /// Returns those deferred declarations of one unit that must be parsed.
 fn needed(tree: &Tree, deferred: &[Deferred]) -> Vec<StatementId> {
-    let Some(mut used) = tree.unit_of[deferred[0].0].and_then(|unit| used_names(tree, unit)) else {
+    let Some(mut live_names) = tree.unit_of[deferred[0].0].and_then(|unit| used_names(tree, unit)) else {
         return deferred.iter().map(|&(id, _)| id).collect();
     };
     let mut declarations: FxHashMap<Name, SmallVec<[usize; 2]>> = FxHashMap::default();
     let mut pending = Vec::new();
     for (index, (id, names)) in deferred.iter().enumerate() {
         // A declaration in a construct may define a component.
-        if tree.construct_of[*id].is_some() || names.declared.iter().any(|name| used.contains(name)) {
+        if tree.construct_of[*id].is_some() || names.declared.iter().any(|name| live_names.contains(name)) {
             pending.push(index);
         } else {
             names.declared.iter().for_each(|&name| declarations.entry(name).or_default().push(index));
@@ -113,7 +114,7 @@ fn needed(tree: &Tree, deferred: &[Deferred]) -> Vec<StatementId> {
     let mut is_needed = vec![false; deferred.len()];
     while let Some(index) = pending.pop() {
         if !std::mem::replace(&mut is_needed[index], true) {
-            let new = deferred[index].1.mentioned.iter().filter(|&&name| used.insert(name));
+            let new = deferred[index].1.mentioned.iter().filter(|&&name| live_names.insert(name));
             pending.extend(new.filter_map(|name| declarations.get(name)).flatten());
         }
     }
@@ -123,7 +124,8 @@ fn needed(tree: &Tree, deferred: &[Deferred]) -> Vec<StatementId> {
 /// Returns the names in the parsed statements of a unit, or `None` if other code may use its declarations too.
 fn used_names(tree: &Tree, id: UnitId) -> Option<FxHashSet<Name>> {
     let (unit, directives) = (&tree.units[id], &tree.source.directives);
-    let directives_before = |id: StatementId| directives.partition_point(|it| it.statements_before <= id.raw());
+    let directives_before =
+        |id: StatementId| directives.partition_point(|directive| directive.statements_before <= id.raw());
     let is_closed = matches!(unit.kind, UnitKind::Subroutine | UnitKind::Function)
         && tree.units.get(id + 1).is_none_or(|next| next.parent != Some(id))
         && directives_before(unit.first) == directives_before(unit.last);
@@ -157,8 +159,9 @@ impl<'t> Visitor<'t> for NameCollector<'t> {
         // A literal such as `1.0_wp` names its kind.
         if let ExpressionKind::Literal(literal) = &expression.kind {
             let text = self.names.text(literal.text);
-            let parts = text.match_indices('_').flat_map(|(at, _)| [&text[..at], &text[at + 1..]]);
-            self.found.extend(parts.filter(|it| it.len() <= MAX_NAME_LENGTH).filter_map(|it| self.names.get(it)));
+            let parts = text.match_indices('_').flat_map(|(offset, _)| [&text[..offset], &text[offset + 1..]]);
+            self.found
+                .extend(parts.filter(|part| part.len() <= MAX_NAME_LENGTH).filter_map(|part| self.names.get(part)));
         }
         walk_expression(self, expression, access);
     }
@@ -194,8 +197,8 @@ mod tests {
         let text = format!("subroutine s\ninclude 'h'\nend\nsubroutine t\ninclude 'h'\n{body}\nend\n");
         let options = PrescanOptions { read: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
         let tree = parse_without_unused_declarations(prescan("a.f90", text.into_bytes(), &options));
-        let omitted = tree.statements.iter().filter(|it| it.kind == StatementKind::Common(Vec::new()));
-        omitted.map(|it| tree.source.texts.locate(it.span).1.line).collect()
+        let omitted = tree.statements.iter().filter(|statement| statement.kind == StatementKind::Common(Vec::new()));
+        omitted.map(|statement| tree.source.texts.locate(statement.span).1.line).collect()
     }
 
     #[test]

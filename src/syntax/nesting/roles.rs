@@ -55,7 +55,7 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
             BlockRole::ProcedureNames { module: false }
         }
         StatementKind::Contains => BlockRole::Contains,
-        StatementKind::End { of, .. } => BlockRole::Ends(*of),
+        StatementKind::End { of: end_kind, .. } => BlockRole::Ends(*end_kind),
         StatementKind::Interface { .. } => BlockRole::Opens(ConstructKind::Interface),
         StatementKind::DerivedType { .. } => BlockRole::Opens(ConstructKind::DerivedType),
         StatementKind::Enum { .. } | StatementKind::EnumerationType { .. } => BlockRole::Opens(ConstructKind::Enum),
@@ -130,8 +130,8 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
 }
 
 /// Returns the kinds of construct that this kind of END can close. The list is empty if it closes a program unit.
-pub(super) fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
-    match of {
+pub(super) fn construct_kinds(end_kind: EndOf) -> &'static [ConstructKind] {
+    match end_kind {
         EndOf::Program
         | EndOf::Module
         | EndOf::Submodule
@@ -186,8 +186,8 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     let cx = ParseContext::new(&tree.source, ParsedStatements::All);
     cx.begin_logical_statement(logical);
     let text = after_construct_name(tree.source.text(logical));
-    if let Some((_, of)) = end_ahead(&cx, text) {
-        return BlockRole::Ends(of);
+    if let Some((_, end_kind)) = end_ahead(&cx, text) {
+        return BlockRole::Ends(end_kind);
     }
     let begins = |words| keyword(&cx, words, text).is_ok();
     match text.first() {
@@ -220,8 +220,8 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
 
 /// Returns whether a free-form statement has the keyword `word`, such as FUNCTION, after any prefixes and type.
 fn has_word(text: Input<'_>, word: &[u8]) -> bool {
-    memchr::memmem::find(text, word).is_some_and(|at| {
-        let prefix = &text[..at];
+    memchr::memmem::find(text, word).is_some_and(|offset| {
+        let prefix = &text[..offset];
         matches!(prefix.last(), Some(b' ' | b')')) && !prefix.iter().any(|byte| matches!(byte, b'\'' | b'"' | b':'))
     })
 }

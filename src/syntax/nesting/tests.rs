@@ -332,8 +332,8 @@ type, extends(3) :: t
 end type
 end subroutine s
 ";
-    let found = free(text);
-    assert_eq!(found, "Subroutine 1-15\nIf 2,4-6\nDo 7-9\nDerivedType 13-14\n");
+    let outline = free(text);
+    assert_eq!(outline, "Subroutine 1-15\nIf 2,4-6\nDo 7-9\nDerivedType 13-14\n");
 }
 
 #[test]

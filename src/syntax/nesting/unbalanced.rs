@@ -5,8 +5,8 @@ use crate::ast::statement::{EndOf, StatementKind};
 use crate::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
 /// Returns the keywords for a kind of END statement, as shown in messages.
-pub(crate) fn end_text(of: EndOf) -> &'static str {
-    match of {
+pub(crate) fn end_text(end_kind: EndOf) -> &'static str {
+    match end_kind {
         EndOf::Program => "END PROGRAM",
         EndOf::Module => "END MODULE",
         EndOf::Submodule => "END SUBMODULE",

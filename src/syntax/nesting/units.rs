@@ -168,8 +168,8 @@ impl Builder {
     }
 
     /// Handles an END INTERFACE inside an interface body that lacks its own END, by closing that body.
-    pub(super) fn leave_interface_body(&mut self, id: StatementId, of: EndOf) {
-        while of == EndOf::Interface
+    pub(super) fn leave_interface_body(&mut self, id: StatementId, end_kind: EndOf) {
+        while end_kind == EndOf::Interface
             && self.units.last().is_some_and(|unit| {
                 !unit.has(ConstructKind::Interface) && self.tree.units[unit.id].kind == UnitKind::InterfaceBody
             })
@@ -179,21 +179,21 @@ impl Builder {
     }
 
     /// Handles END, END SUBROUTINE and similar statements.
-    pub(super) fn end_of_unit(&mut self, id: StatementId, of: Option<EndOf>) {
-        let wanted = match of {
+    pub(super) fn end_of_unit(&mut self, id: StatementId, end_kind: Option<EndOf>) {
+        let unit_index = match end_kind {
             None => self.units.len().checked_sub(1),
-            Some(of) => self.unit_that_ends(id, of),
+            Some(end_kind) => self.unit_that_ends(id, end_kind),
         };
-        if let Some(wanted) = wanted {
-            while self.units.len() > wanted + 1 {
+        if let Some(unit_index) = unit_index {
+            while self.units.len() > unit_index + 1 {
                 self.close_unit_unended(id);
             }
-            self.compare_unit(id, of);
-        } else if self.units.is_empty() && matches!(of, None | Some(EndOf::Program)) && !self.has_main_program() {
+            self.compare_unit(id, end_kind);
+        } else if self.units.is_empty() && matches!(end_kind, None | Some(EndOf::Program)) && !self.has_main_program() {
             // An END statement alone is a main program.
             self.open_implicit_main(id);
         } else {
-            self.surplus_end(id, of);
+            self.surplus_end(id, end_kind);
             return self.belong(id);
         }
         while self.innermost().is_some() {
@@ -207,42 +207,44 @@ impl Builder {
         self.tree.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)
     }
 
-    fn surplus_end(&mut self, id: StatementId, of: Option<EndOf>) {
-        match of {
+    fn surplus_end(&mut self, id: StatementId, end_kind: Option<EndOf>) {
+        match end_kind {
             None => self.note_at(id, "END without its opening statement".to_owned()),
-            Some(of) => self.note_surplus(id, of, format!("{} without its opening statement", end_text(of))),
+            Some(end_kind) => {
+                self.note_surplus(id, end_kind, format!("{} without its opening statement", end_text(end_kind)))
+            }
         }
     }
 
     /// Returns the index of the open unit that an END statement closes. The unit is matched by kind and name, or else
     /// by kind. An END for the wrong kind of procedure closes the innermost procedure.
-    fn unit_that_ends(&self, id: StatementId, of: EndOf) -> Option<usize> {
+    fn unit_that_ends(&self, id: StatementId, end_kind: EndOf) -> Option<usize> {
         let name = end_name(&self.tree.statements[id]);
-        let fits = |unit: &OpenUnit| self.unit_end(unit.id) == of;
-        let named = |unit: &OpenUnit| {
-            let own = self.tree.unit_name(unit.id);
-            name.is_none() || own.is_none() || own == name
+        let has_same_kind = |unit: &OpenUnit| self.unit_end(unit.id) == end_kind;
+        let has_same_name = |unit: &OpenUnit| {
+            let unit_name = self.tree.unit_name(unit.id);
+            name.is_none() || unit_name.is_none() || unit_name == name
         };
-        let is_procedure = |of| matches!(of, EndOf::Subroutine | EndOf::Function | EndOf::Procedure);
-        let same_sort = |unit: &OpenUnit| is_procedure(of) && is_procedure(self.unit_end(unit.id));
+        let is_procedure = |end_kind| matches!(end_kind, EndOf::Subroutine | EndOf::Function | EndOf::Procedure);
+        let same_sort = |unit: &OpenUnit| is_procedure(end_kind) && is_procedure(self.unit_end(unit.id));
         let innermost = self.units.last()?;
         self.units
             .iter()
-            .rposition(|unit| fits(unit) && named(unit))
-            .or_else(|| (same_sort(innermost) && named(innermost)).then_some(self.units.len() - 1))
-            .or_else(|| self.units.iter().rposition(fits))
+            .rposition(|unit| has_same_kind(unit) && has_same_name(unit))
+            .or_else(|| (same_sort(innermost) && has_same_name(innermost)).then_some(self.units.len() - 1))
+            .or_else(|| self.units.iter().rposition(has_same_kind))
             .or_else(|| same_sort(innermost).then_some(self.units.len() - 1))
     }
 
     /// Reports an END whose kind or name differs from that of the innermost unit.
-    fn compare_unit(&mut self, id: StatementId, of: Option<EndOf>) {
-        let (Some(of), Some(unit)) = (of, self.units.last()) else { return };
+    fn compare_unit(&mut self, id: StatementId, end_kind: Option<EndOf>) {
+        let (Some(end_kind), Some(unit)) = (end_kind, self.units.last()) else { return };
         let (unit, name) = (unit.id, end_name(&self.tree.statements[id]));
-        let own = self.tree.unit_name(unit);
-        let same_name = name.is_none() || own.is_none() || own == name;
-        if self.unit_end(unit) != of || !same_name {
+        let unit_name = self.tree.unit_name(unit);
+        let same_name = name.is_none() || unit_name.is_none() || unit_name == name;
+        if self.unit_end(unit) != end_kind || !same_name {
             let quoted = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));
-            self.note_at(id, format!("{}{quoted} ends {}", end_text(of), unit_text(&self.tree, unit)));
+            self.note_at(id, format!("{}{quoted} ends {}", end_text(end_kind), unit_text(&self.tree, unit)));
         }
     }
 

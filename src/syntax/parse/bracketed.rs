@@ -77,9 +77,9 @@ fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -
     while let Some(after) = rest.strip_prefix(b"?") {
         let (next, value) = expression(cx, after)?;
         let (next, ()) = symbol(":", next)?;
-        let (next, otherwise) = expression(cx, next)?;
+        let (next, alternative) = expression(cx, next)?;
         branches.push((test, value));
-        (rest, test) = (next, otherwise);
+        (rest, test) = (next, alternative);
     }
     Ok((rest, ExpressionKind::Conditional(branches, Box::new(test))))
 }

@@ -41,38 +41,38 @@ fn designator_end(text: &[u8]) -> Option<usize> {
     if !text.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$')) {
         return None;
     }
-    let mut at = 0;
+    let mut offset = 0;
     loop {
-        at += text[at..].iter().position(|&byte| !is_name_byte(byte))?;
-        while let Some(b'(' | b'[') = text.get(at) {
-            at = after_brackets(text, at)?;
+        offset += text[offset..].iter().position(|&byte| !is_name_byte(byte))?;
+        while let Some(b'(' | b'[') = text.get(offset) {
+            offset = after_brackets(text, offset)?;
         }
-        match (text.get(at), text.get(at + 1)) {
-            (Some(b'%' | b'.'), Some(next)) if next.is_ascii_alphabetic() || *next == b'_' => at += 1,
-            (Some(b'='), next) => return (next != Some(&b'=')).then_some(at),
+        match (text.get(offset), text.get(offset + 1)) {
+            (Some(b'%' | b'.'), Some(next)) if next.is_ascii_alphabetic() || *next == b'_' => offset += 1,
+            (Some(b'='), next) => return (next != Some(&b'=')).then_some(offset),
             _ => return None,
         }
     }
 }
 
-/// Returns the offset after the parenthesis that closes the one at `at`.
-pub(crate) fn after_brackets(text: &[u8], at: usize) -> Option<usize> {
+/// Returns the offset after the parenthesis that closes the one at `start`.
+pub(crate) fn after_brackets(text: &[u8], start: usize) -> Option<usize> {
     let mut depth = 0usize;
     // Everything before this offset has been scanned.
-    let mut from = at;
+    let mut from = start;
     loop {
-        let at = from + text.get(from..)?.iter().position(|&byte| SIGNS[usize::from(byte)])?;
-        match text[at] {
+        let offset = from + text.get(from..)?.iter().position(|&byte| SIGNS[usize::from(byte)])?;
+        match text[offset] {
             b'(' | b'[' => depth += 1,
             b')' | b']' => {
                 depth = depth.checked_sub(1)?;
                 if depth == 0 {
-                    return Some(at + 1);
+                    return Some(offset + 1);
                 }
             }
             _ => {}
         }
-        from = next_position(text, at);
+        from = next_position(text, offset);
     }
 }
 
@@ -81,10 +81,10 @@ pub(crate) fn after_brackets(text: &[u8], at: usize) -> Option<usize> {
 const SIGNS: [bool; 256] = {
     let mut signs = [false; 256];
     let bytes = b"()[]'\"0123456789";
-    let mut at = 0;
-    while at < bytes.len() {
-        signs[bytes[at] as usize] = true;
-        at += 1;
+    let mut index = 0;
+    while index < bytes.len() {
+        signs[bytes[index] as usize] = true;
+        index += 1;
     }
     signs
 };
@@ -100,46 +100,46 @@ pub(crate) fn type_spec_ahead(text: &[u8]) -> bool {
         return false;
     }
     let stop = |rest: &[u8]| rest.starts_with(b"::") || matches!(rest[0], b',' | b')' | b']' | b'=');
-    first_at_top_level(text, stop).is_some_and(|at| text[at..].starts_with(b"::"))
+    first_at_top_level(text, stop).is_some_and(|offset| text[offset..].starts_with(b"::"))
 }
 
-/// Returns the first offset outside all parentheses at which `holds` accepts the remaining text. The end of the text is
+/// Returns the first offset outside all parentheses at which `predicate` accepts the remaining text. The end of the text is
 /// not tested.
-fn first_at_top_level(text: &[u8], holds: impl Fn(&[u8]) -> bool) -> Option<usize> {
-    let mut at = 0;
+fn first_at_top_level(text: &[u8], predicate: impl Fn(&[u8]) -> bool) -> Option<usize> {
+    let mut offset = 0;
     let mut depth = 0usize;
-    while at < text.len() {
-        if depth == 0 && holds(&text[at..]) {
-            return Some(at);
+    while offset < text.len() {
+        if depth == 0 && predicate(&text[offset..]) {
+            return Some(offset);
         }
-        match text[at] {
+        match text[offset] {
             b'(' | b'[' => depth += 1,
             b')' | b']' => depth = depth.saturating_sub(1),
             _ => {}
         }
-        at = next_position(text, at);
+        offset = next_position(text, offset);
     }
     None
 }
 
-/// Returns the offset after the byte at `at`. If a character or Hollerith constant begins there, returns the offset
+/// Returns the offset after the byte at `offset`. If a character or Hollerith constant begins there, returns the offset
 /// after the whole constant.
-fn next_position(text: &[u8], at: usize) -> usize {
-    match text[at] {
-        quote @ (b'\'' | b'"') => at + quoted_length(&text[at..], quote).unwrap_or(1),
-        b'0'..=b'9' if at == 0 || !is_name_byte(text[at - 1]) => after_number(text, at),
-        _ => at + 1,
+fn next_position(text: &[u8], offset: usize) -> usize {
+    match text[offset] {
+        quote @ (b'\'' | b'"') => offset + quoted_length(&text[offset..], quote).unwrap_or(1),
+        b'0'..=b'9' if offset == 0 || !is_name_byte(text[offset - 1]) => after_number(text, offset),
+        _ => offset + 1,
     }
 }
 
-/// Returns the offset after the Hollerith constant that begins at `at`, or else after the digits there.
-fn after_number(text: &[u8], at: usize) -> usize {
-    let digits = text[at..].iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len() - at);
-    let rest = at + digits;
+/// Returns the offset after the Hollerith constant that begins at `offset`, or else after the digits there.
+fn after_number(text: &[u8], offset: usize) -> usize {
+    let digits = text[offset..].iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len() - offset);
+    let rest = offset + digits;
     if !matches!(text.get(rest), Some(b'h' | b'H')) {
         return rest;
     }
-    let length = std::str::from_utf8(&text[at..rest]).ok().and_then(|digits| digits.parse::<usize>().ok());
+    let length = std::str::from_utf8(&text[offset..rest]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
         Some(length) if length < text.len() - rest => rest + 1 + length,
         _ => rest,

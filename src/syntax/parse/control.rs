@@ -29,7 +29,7 @@ pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
         let targets = match labels[..] {
             [negative, zero, positive] => [negative, zero, positive],
             // The two-branch form of old compilers: not zero (or true), zero (or false).
-            [other, zero] => [other, zero, other],
+            [nonzero, zero] => [nonzero, zero, nonzero],
             _ => return fail(rest, "three labels"),
         };
         return Ok((rest, StatementKind::ArithmeticIf(Box::new(condition), targets)));

@@ -115,7 +115,7 @@ pub(super) fn specification_statement<'i>(
     let lead = LEADS
         .iter()
         .filter(|(words, ..)| words.as_bytes()[0] == first)
-        .find(|(words, fits, _)| keyword(cx, words, input).is_ok_and(|(rest, ())| fits(rest)));
+        .find(|(words, accepts_rest, _)| keyword(cx, words, input).is_ok_and(|(rest, ())| accepts_rest(rest)));
     let parsed = match lead {
         Some((_, _, parser)) => parser(cx, input),
         // END may be joined to the next keyword, so it is not a separate word in either form.
@@ -161,8 +161,8 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
         rest = match next.strip_prefix(b",") {
             Some(after) => after,
             None if declarations.len() == 1 => {
-                let only = declarations.swap_remove(0);
-                return Ok((next, StatementKind::TypeDeclaration(Box::new(only))));
+                let declaration = declarations.swap_remove(0);
+                return Ok((next, StatementKind::TypeDeclaration(Box::new(declaration))));
             }
             None => return Ok((next, StatementKind::Records(declarations))),
         };
@@ -197,9 +197,9 @@ fn attribute_statement<'i>(
 /// own shape is empty.
 fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static str) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, words, input)?;
-    let place = cx.span(rest, rest);
+    let empty_span = cx.span(rest, rest);
     let attribute = if words == "dimension" {
-        Attribute::Dimension(ArraySpec { dimensions: Vec::new(), assumed_rank: false, span: place })
+        Attribute::Dimension(ArraySpec { dimensions: Vec::new(), assumed_rank: false, span: empty_span })
     } else {
         Attribute::Codimension(Coshape { dimensions: Vec::new() })
     };
@@ -233,8 +233,8 @@ fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
     let (mut rest, colons) = optional("::", input);
     let (mut entities, mut blocks) = (Vec::new(), ThinVec::new());
-    let bare = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !colons;
-    if !(bare && rest.is_empty()) {
+    let may_be_empty = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !colons;
+    if !(may_be_empty && rest.is_empty()) {
         (rest, ()) = block_or_entity(cx, rest, &mut entities, &mut blocks)?;
         while let Some(after) = rest.strip_prefix(b",") {
             (rest, ()) = block_or_entity(cx, after, &mut entities, &mut blocks)?;
@@ -274,8 +274,8 @@ fn access_statement<'i>(
     if colons || !rest.is_empty() {
         let (next, specs) = comma_list(rest, |item| access_item(cx, item))?;
         rest = next;
-        for (spec, named) in specs {
-            match named {
+        for (spec, entity) in specs {
+            match entity {
                 Some(entity) => entities.push(entity),
                 None => generics.push(spec),
             }
@@ -288,11 +288,11 @@ fn access_statement<'i>(
 /// and, if it is a plain name, also as an entity.
 fn access_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (GenericSpec, Option<Entity>)> {
     let (rest, spec) = generic_spec(cx, input)?;
-    let named = match spec {
+    let parsed_entity = match spec {
         GenericSpec::Name(_) => Some(plain_entity(cx, input)?),
         _ => None,
     };
-    match named {
+    match parsed_entity {
         Some((rest, entity)) => Ok((rest, (spec, Some(entity)))),
         None if rest.len() < input.len() => Ok((rest, (spec, None))),
         None => fail(input, "a name or an operator"),

@@ -17,7 +17,7 @@ fn bracketed(kind: &StatementKind, names: &NameTable) -> String {
 fn understood(form: SourceForm, text: &str) -> String {
     with_cooked(form, text, |cx, input| match specification_statement(cx, input) {
         None => "none of ours".to_owned(),
-        Some(Err(trouble)) => format!("{trouble:?}"),
+        Some(Err(error)) => format!("{error:?}"),
         Some(Ok((rest, kind))) => {
             assert!(rest.is_empty(), "{text}: the whole statement is consumed");
             bracketed(&kind, &cx.names.borrow())
@@ -374,7 +374,8 @@ fn a_macro_may_stand_for_a_type() {
 #[test]
 fn a_macro_is_not_a_type_after_executable_statements() {
     let tree = parse(prescan("a.F90", b"MY_T x\nx = 1\nHelper x\nMY_T :: y\n".to_vec(), &PrescanOptions::default()));
-    let declares = |at: usize| matches!(tree.statements[StatementId::from(at)].kind, StatementKind::TypeDeclaration(_));
+    let declares =
+        |index: usize| matches!(tree.statements[StatementId::from(index)].kind, StatementKind::TypeDeclaration(_));
     assert_eq!([0, 2, 3].map(declares), [true, false, true]);
 }
 
@@ -409,7 +410,7 @@ fn ends_in_every_spelling() {
 
 #[test]
 fn statements_of_others_are_left_alone() {
-    let others = [
+    let other_statements = [
         "endfile 10",
         "end file(10)",
         "type is(integer)",
@@ -427,7 +428,7 @@ fn statements_of_others_are_left_alone() {
         "do i=1,n",
         "enddoit(x)",
     ];
-    for text in others {
+    for text in other_statements {
         assert_eq!(understood(SourceForm::Free, text), "none of ours".to_owned(), "{text}");
     }
 }
@@ -437,14 +438,14 @@ fn an_error_is_reported_at_its_location() {
     for (text, remaining) in
         [("integer::", 0), ("real x(", 0), ("data x", 0), ("subroutine s(a,b", 0), ("end do 3", 1), ("use m,only a", 1)]
     {
-        let trouble = with_cooked(SourceForm::Free, text, |cx, input| {
+        let result = with_cooked(SourceForm::Free, text, |cx, input| {
             specification_statement(cx, input).map(|parsed| parsed.err())
         });
-        match trouble {
-            Some(Some(nom::Err::Error(trouble) | nom::Err::Failure(trouble))) => {
-                assert_eq!(trouble.remaining, remaining, "{text}")
+        match result {
+            Some(Some(nom::Err::Error(error) | nom::Err::Failure(error))) => {
+                assert_eq!(error.remaining, remaining, "{text}")
             }
-            other => panic!("{text}: {other:?}"),
+            unexpected => panic!("{text}: {unexpected:?}"),
         }
     }
 }

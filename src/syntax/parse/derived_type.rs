@@ -112,8 +112,8 @@ pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
         attributes.push(attribute);
         rest = next;
     }
-    let (rest, named) = optional("::", rest);
-    let (rest, name) = match named {
+    let (rest, has_name) = optional("::", rest);
+    let (rest, name) = match has_name {
         true => identifier(cx, rest).map(|(rest, name)| (rest, Some(name)))?,
         false => (rest, None),
     };

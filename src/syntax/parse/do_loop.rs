@@ -62,10 +62,10 @@ fn localities<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Loc
 /// Parses R1130 locality-spec.
 fn locality<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Locality> {
     let (rest, word) = identifier(cx, input)?;
-    let known = [&b"local"[..], b"local_init", b"shared", b"default", b"reduce"]
+    let is_known = [&b"local"[..], b"local_init", b"shared", b"default", b"reduce"]
         .iter()
-        .any(|known| input[..input.len() - rest.len()] == **known);
-    if !known {
+        .any(|candidate| input[..input.len() - rest.len()] == **candidate);
+    if !is_known {
         return fail(input, "LOCAL, LOCAL_INIT, SHARED, DEFAULT or REDUCE");
     }
     parenthesised(cx, rest, |inner| {

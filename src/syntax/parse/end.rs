@@ -42,21 +42,23 @@ const ENDS: &[(&str, EndOf)] = &[
 /// R1110, R1114, R1118, R1132, R1138, R1143, R1151, R1155, R1049, R1054 and F2023 R769. The DEC extensions are END
 /// STRUCTURE, END UNION and END MAP.
 pub(crate) fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let Some((rest, of)) = end_ahead(cx, input) else { return fail(input, "END") };
-    let Some(of) = of else { return Ok((rest, StatementKind::End { of: None, options: None, name: None })) };
+    let Some((rest, end_kind)) = end_ahead(cx, input) else { return fail(input, "END") };
+    let Some(end_kind) = end_kind else {
+        return Ok((rest, StatementKind::End { of: None, options: None, name: None }));
+    };
     // R1114 end-change-team-stmt has a list before its name.
-    let (rest, options) = match of {
+    let (rest, options) = match end_kind {
         EndOf::Team if rest.first() == Some(&b'(') => {
             argument_list(cx, rest).map(|(rest, options)| (rest, Some(options)))?
         }
         _ => (rest, None),
     };
-    let (rest, name) = match of {
+    let (rest, name) = match end_kind {
         _ if rest.is_empty() => (rest, None),
         EndOf::Interface => end_of_interface(cx, rest)?,
         _ => optional_name(cx, rest)?,
     };
-    Ok((rest, StatementKind::End { of: Some(of), options, name }))
+    Ok((rest, StatementKind::End { of: Some(end_kind), options, name }))
 }
 
 /// Recognises an END statement by its keywords. Returns `None` for any other statement, and `Some((_, None))` for a
@@ -66,7 +68,7 @@ pub(crate) fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(
     if rest.is_empty() {
         return Some((rest, None));
     }
-    ENDS.iter().find_map(|(words, of)| keyword(cx, words, rest).ok().map(|(rest, ())| (rest, Some(*of))))
+    ENDS.iter().find_map(|(words, end_kind)| keyword(cx, words, rest).ok().map(|(rest, ())| (rest, Some(*end_kind))))
 }
 
 fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {

@@ -242,7 +242,7 @@ pub(crate) fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     let forms: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
     match forms.into_iter().find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (blank(rest), intent))) {
-        Some(found) => Ok(found),
+        Some(parsed_intent) => Ok(parsed_intent),
         None => fail(input, "(in), (out) or (inout)"),
     }
 }
@@ -269,20 +269,20 @@ pub(crate) fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>)
 /// Returns whether the text has `::` outside parentheses and character constants.
 pub(crate) fn has_double_colon(input: Input<'_>) -> bool {
     let mut depth = 0usize;
-    let mut at = 0;
-    while let Some(&byte) = input.get(at) {
+    let mut offset = 0;
+    while let Some(&byte) = input.get(offset) {
         match byte {
             b'(' | b'[' => depth += 1,
             b')' | b']' => depth = depth.saturating_sub(1),
-            b'\'' | b'"' => match memchr::memchr(byte, &input[at + 1..]) {
-                Some(length) => at += length + 1,
+            b'\'' | b'"' => match memchr::memchr(byte, &input[offset + 1..]) {
+                Some(length) => offset += length + 1,
                 None => return false,
             },
-            b'h' if depth > 0 => at += hollerith_length(&input[..at]).unwrap_or(0) as usize,
-            b':' if depth == 0 && input.get(at + 1) == Some(&b':') => return true,
+            b'h' if depth > 0 => offset += hollerith_length(&input[..offset]).unwrap_or(0) as usize,
+            b':' if depth == 0 && input.get(offset + 1) == Some(&b':') => return true,
             _ => {}
         }
-        at += 1;
+        offset += 1;
     }
     false
 }
@@ -310,8 +310,8 @@ pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
             let names = cx.names.borrow();
             format!("{}({})", names.text(name.name), names.text(form.name))
         };
-        let whole = Identifier { name: cx.intern(text.as_bytes()), span: cx.span(input, rest) };
-        return Ok((rest, GenericSpec::DefinedIo(whole)));
+        let generic_name = Identifier { name: cx.intern(text.as_bytes()), span: cx.span(input, rest) };
+        return Ok((rest, GenericSpec::DefinedIo(generic_name)));
     }
     Ok((rest, GenericSpec::Name(name)))
 }

@@ -18,19 +18,19 @@ pub(super) fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// contain parentheses. A count that exceeds the remaining text does not start a Hollerith descriptor.
 fn closing_bracket(text: Input<'_>) -> Option<usize> {
     let mut depth = 0usize;
-    let mut at = 0;
+    let mut offset = 0;
     let mut count = 0usize;
-    while let Some(&byte) = text.get(at) {
-        at += 1;
+    while let Some(&byte) = text.get(offset) {
+        offset += 1;
         match byte {
             b'0'..=b'9' => {
                 count = count.saturating_mul(10).saturating_add(usize::from(byte - b'0'));
                 continue;
             }
-            b'h' | b'H' if count > 0 && count < text.len() - at => at += count,
-            b'\'' | b'"' => at += quoted_length(&text[at - 1..], byte)? - 1,
+            b'h' | b'H' if count > 0 && count < text.len() - offset => offset += count,
+            b'\'' | b'"' => offset += quoted_length(&text[offset - 1..], byte)? - 1,
             b'(' => depth += 1,
-            b')' if depth == 0 => return Some(at - 1),
+            b')' if depth == 0 => return Some(offset - 1),
             b')' => depth -= 1,
             _ => {}
         }
@@ -59,8 +59,8 @@ mod tests {
         {
             assert_eq!(text(&format!("({inner})")).as_deref(), Some(inner));
         }
-        for wrong in ["(i5", "i5)", "(i5))", "('a)", "(2(i5)"] {
-            assert_eq!(text(wrong), None, "{wrong}");
+        for invalid_text in ["(i5", "i5)", "(i5))", "('a)", "(2(i5)"] {
+            assert_eq!(text(invalid_text), None, "{invalid_text}");
         }
     }
 }

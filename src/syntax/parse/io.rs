@@ -113,7 +113,7 @@ fn list_with_range<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOpe
 /// Parses `(control list) items` or `format [, items]`. A leading parenthesised group that is followed by `//` is part
 /// of a format expression, and not a control list.
 fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
-    let begins_format = || after_brackets(input, 0).is_some_and(|at| input[at..].starts_with(b"//"));
+    let begins_format = || after_brackets(input, 0).is_some_and(|offset| input[offset..].starts_with(b"//"));
     if input.first() == Some(&b'(') && !begins_format() {
         list_with_items(cx, input, operation)
     } else {

@@ -34,8 +34,8 @@ impl<'a> ParseError<Input<'a>> for ParserError {
         ParserError { remaining: input.len(), expected: "something else" }
     }
 
-    fn append(_: Input<'a>, _: ErrorKind, other: Self) -> Self {
-        other
+    fn append(_: Input<'a>, _: ErrorKind, inner_error: Self) -> Self {
+        inner_error
     }
 
     /// Returns the error of the alternative that got further, because that error is more informative.
@@ -170,9 +170,9 @@ impl<'a> ParseContext<'a> {
     fn intern_short(&self, text: u64, bytes: &[u8]) -> Name {
         let slot = text.wrapping_mul(SPREAD) >> (u64::BITS - RECENT_NAMES.ilog2());
         let recent = &self.recent_short[slot as usize];
-        let ShortName { text: known, length, name } = recent.get();
+        let ShortName { text: cached_text, length, name } = recent.get();
         match name {
-            Some(name) if known == text && usize::from(length) == bytes.len() => name,
+            Some(name) if cached_text == text && usize::from(length) == bytes.len() => name,
             _ => {
                 let name = self.intern_again(bytes);
                 recent.set(ShortName { text, length: bytes.len() as u8, name: Some(name) });

@@ -128,13 +128,13 @@ fn character_after<'i>(
 /// Returns the length of a quoted string including both quotes, or `None` if the string is not closed. A doubled quote
 /// does not close the string.
 pub(super) fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
-    let mut at = 1;
+    let mut offset = 1;
     loop {
-        at += memchr::memchr(quote, quoted.get(at..)?)? + 1;
-        if quoted.get(at) != Some(&quote) {
-            return Some(at);
+        offset += memchr::memchr(quote, quoted.get(offset..)?)? + 1;
+        if quoted.get(offset) != Some(&quote) {
+            return Some(offset);
         }
-        at += 1;
+        offset += 1;
     }
 }
 

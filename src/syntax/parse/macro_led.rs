@@ -90,25 +90,25 @@ fn after_length(input: Input<'_>) -> Input<'_> {
 
 /// Returns whether a word that is not a keyword may be a macro for a type, given the text after the word.
 fn may_be_type(cx: &ParseContext<'_>, word: Identifier, rest: Input<'_>) -> bool {
-    let written = cx.source.texts.bytes(word.span);
+    let spelling = cx.source.texts.bytes(word.span);
     let entities = after_length(rest);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
     // `integer4` is not a typing error, because a digit is typed on purpose.
-    let is_deliberate = written.iter().any(u8::is_ascii_digit) || cx.preprocessed() && is_prefixed_type(written);
-    let is_slip = || !is_deliberate && is_almost_keyword(written);
-    if !names_follow || written.len() < 2 || is_slip() {
+    let is_deliberate = spelling.iter().any(u8::is_ascii_digit) || cx.preprocessed() && is_prefixed_type(spelling);
+    let is_slip = || !is_deliberate && is_almost_keyword(spelling);
+    if !names_follow || spelling.len() < 2 || is_slip() {
         return false;
     }
     // A plain word followed by one name with parentheses is more likely a misspelt CALL.
     let is_call = || entities.get(word_length(entities)) == Some(&b'(') && !entities.contains(&b',');
     let names = cx.names.borrow();
     let marked = names.text(word.name).bytes().any(|byte| byte.is_ascii_digit() || byte == b'_');
-    has_capitals(cx, word) || written.contains(&b'_') || cx.preprocessed() && (marked || !is_call())
+    has_capitals(cx, word) || spelling.contains(&b'_') || cx.preprocessed() && (marked || !is_call())
 }
 
 /// Returns whether a word is in capitals and consists of one letter and a type keyword, such as `WREAL` or `ZCOMPLEX`.
-fn is_prefixed_type(written: &[u8]) -> bool {
-    matches!(written.get(1..), Some(b"REAL" | b"INTEGER" | b"COMPLEX" | b"LOGICAL"))
+fn is_prefixed_type(spelling: &[u8]) -> bool {
+    matches!(spelling.get(1..), Some(b"REAL" | b"INTEGER" | b"COMPLEX" | b"LOGICAL"))
 }
 
 /// Parses a declaration such as `PetscChar(80) name = ''`. Only a macro can have an argument list before a name.
@@ -206,7 +206,7 @@ const KEYWORDS_BEFORE_NAMES: [&str; 44] = [
 ];
 
 /// Returns whether one insertion, deletion, substitution or transposition turns a word into a keyword.
-fn is_almost_keyword(written: &[u8]) -> bool {
-    let word = String::from_utf8_lossy(written).to_ascii_lowercase();
+fn is_almost_keyword(spelling: &[u8]) -> bool {
+    let word = String::from_utf8_lossy(spelling).to_ascii_lowercase();
     word.len() > 2 && KEYWORDS_BEFORE_NAMES.iter().any(|keyword| strsim::osa_distance(&word, keyword) <= 1)
 }

@@ -60,10 +60,10 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
 
 /// Skips the braces that instantiate a template procedure (F202Y), such as `{real, operator(+)}`, and returns the rest.
 fn after_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
-    let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
-    let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
+    let contents = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
+    let length = contents.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
     // Without arguments it is more likely a slip: `b{i+1}`.
-    inside[length..].strip_prefix(b"}").filter(|rest| rest.starts_with(b"("))
+    contents[length..].strip_prefix(b"}").filter(|rest| rest.starts_with(b"("))
 }
 
 /// Returns whether the `.` at the start of `input` selects a record component (a DEC extension) rather than opening an

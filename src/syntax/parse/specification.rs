@@ -171,15 +171,15 @@ pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
     };
     let (rest, module) = identifier(cx, rest)?;
     let (mut rest, comma) = optional(",", rest);
-    let only = comma && rest.starts_with(b"only:") && !rest.starts_with(b"only::");
-    if only {
+    let has_only = comma && rest.starts_with(b"only:") && !rest.starts_with(b"only::");
+    if has_only {
         rest = &rest[b"only:".len()..];
     }
-    let (rest, items) = match comma && !(only && rest.is_empty()) {
+    let (rest, items) = match comma && !(has_only && rest.is_empty()) {
         true => comma_list(rest, |item| use_item(cx, item))?,
         false => (rest, Vec::new()),
     };
-    Ok((rest, StatementKind::Use { nature, module, only, items }))
+    Ok((rest, StatementKind::Use { nature, module, only: has_only, items }))
 }
 
 /// Parses R1411 rename, R1412 only.

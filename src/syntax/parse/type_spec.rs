@@ -48,7 +48,7 @@ pub(crate) fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
         Some(_) => type_spec(cx, input),
         None => derived(cx, input)
             .map(|(rest, kind)| (rest, TypeSpec { kind, span: cx.span(input, rest) }))
-            .or_else(|trouble| implicit_macro_type(cx, input).ok_or(trouble)),
+            .or_else(|error| implicit_macro_type(cx, input).ok_or(error)),
     }
 }
 
@@ -103,10 +103,10 @@ fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Inp
 /// Returns whether the parenthesised group that starts here is followed by a second group.
 fn bracket_after_bracket(input: Input<'_>) -> bool {
     let mut depth = 0usize;
-    for (at, byte) in input.iter().enumerate() {
+    for (offset, byte) in input.iter().enumerate() {
         match byte {
             b'(' => depth += 1,
-            b')' if depth <= 1 => return input.get(at + 1) == Some(&b'('),
+            b')' if depth <= 1 => return input.get(offset + 1) == Some(&b'('),
             b')' => depth -= 1,
             _ => {}
         }

@@ -136,8 +136,8 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// Parses the deferred arguments, such as `{t, plus}`, after the name of a template procedure (F202Y), if there are
 /// any.
 fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
-    let Some(inside) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
-    let (rest, names) = comma_list(inside, |item| identifier(cx, item))?;
+    let Some(contents) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
+    let (rest, names) = comma_list(contents, |item| identifier(cx, item))?;
     Ok((symbol("}", rest)?.0, names))
 }
 
@@ -146,10 +146,10 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
     let (mut prefixes, mut result_type) = (Vec::new(), None);
     let mut rest = input;
     while keyword(cx, "function", rest).is_err() && keyword(cx, "subroutine", rest).is_err() {
-        let known = PREFIXES
+        let known_prefix = PREFIXES
             .iter()
             .find_map(|(words, prefix)| keyword(cx, words, rest).ok().map(|(after, ())| (after, prefix.clone())));
-        if let Some((after, prefix)) = known {
+        if let Some((after, prefix)) = known_prefix {
             prefixes.push(prefix);
             rest = after;
         } else if let Ok((after, spec)) = type_spec(cx, rest) {
@@ -206,8 +206,8 @@ fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
         _ => return false,
     };
     let length = word_length(rest);
-    let named = length > 0 && !rest[0].is_ascii_digit();
-    named && (!cx.fixed_form() || dummies_ahead(&rest[length..]))
+    let has_name = length > 0 && !rest[0].is_ascii_digit();
+    has_name && (!cx.fixed_form() || dummies_ahead(&rest[length..]))
 }
 
 /// Returns whether the text is a dummy argument list of names and `*`, with an optional `*length` before it and an

@@ -43,7 +43,7 @@ impl Writer<'_> {
                 self.put("]");
             }
             ExpressionKind::ImpliedDo(implied) => self.implied_do(implied),
-            ExpressionKind::Conditional(branches, otherwise) => {
+            ExpressionKind::Conditional(branches, alternative) => {
                 self.put("(");
                 for (test, value) in branches {
                     self.expression(test);
@@ -51,7 +51,7 @@ impl Writer<'_> {
                     self.expression(value);
                     self.put(" : ");
                 }
-                self.expression(otherwise);
+                self.expression(alternative);
                 self.put(")");
             }
             ExpressionKind::PercentFunction(name, argument) => {
@@ -160,8 +160,8 @@ impl Writer<'_> {
 
     /// Prints R901 designator.
     pub(super) fn reference(&mut self, reference: &Reference) {
-        for (at, part) in reference.parts.iter().enumerate() {
-            if at > 0 {
+        for (position, part) in reference.parts.iter().enumerate() {
+            if position > 0 {
                 self.put("%");
             }
             self.identifier(&part.name);

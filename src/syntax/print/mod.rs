@@ -120,11 +120,11 @@ fn depths(tree: &Tree) -> Vec<usize> {
         nest(unit.first, unit.last + usize::from(!ended), unit.contains.as_slice());
     }
     let mut depth = 0;
-    let depth_at = |(change, outdented): (&isize, &isize)| {
+    let next_depth = |(change, outdented): (&isize, &isize)| {
         depth += change;
         usize::try_from(depth - outdented).unwrap_or_default()
     };
-    changes.iter().zip(&outdented).map(depth_at).collect()
+    changes.iter().zip(&outdented).map(next_depth).collect()
 }
 
 /// The output buffer, with the name table.
@@ -176,8 +176,8 @@ impl<'a> Writer<'a> {
         items: impl IntoIterator<Item = &'t T>,
         mut write: impl FnMut(&mut Self, &'t T),
     ) {
-        for (at, item) in items.into_iter().enumerate() {
-            if at > 0 {
+        for (position, item) in items.into_iter().enumerate() {
+            if position > 0 {
                 self.put(", ");
             }
             write(self, item);

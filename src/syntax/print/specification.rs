@@ -81,7 +81,7 @@ impl Writer<'_> {
         &mut self,
         nature: &Option<Identifier>,
         module: &Identifier,
-        only: bool,
+        has_only: bool,
         items: &[UseItem],
     ) {
         self.put("use");
@@ -92,7 +92,7 @@ impl Writer<'_> {
         }
         self.put(" ");
         self.identifier(module);
-        self.put(if only {
+        self.put(if has_only {
             ", only: "
         } else if items.is_empty() {
             ""

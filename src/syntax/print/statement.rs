@@ -20,9 +20,9 @@ impl Writer<'_> {
             }
             Kind::Entry { name, dummies, suffix } => self.entry(name, dummies, suffix),
             Kind::Contains => self.put("contains"),
-            Kind::End { of, options, name } => self.end(*of, options, name),
+            Kind::End { of: end_kind, options, name } => self.end(*end_kind, options, name),
 
-            Kind::Use { nature, module, only, items } => self.use_statement(nature, module, *only, items),
+            Kind::Use { nature, module, only: has_only, items } => self.use_statement(nature, module, *has_only, items),
             Kind::Import { mode, names } => self.import(mode, names),
             Kind::Implicit(rule) => self.implicit(rule),
             Kind::TypeDeclaration(declaration) => self.type_declaration(declaration),

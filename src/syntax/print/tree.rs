@@ -20,15 +20,15 @@ pub fn tree_text(tree: &Tree) -> String {
     let mut write_directives = |text: &mut String, next: usize, depth: usize| {
         while let Some((id, directive)) = pending.next_if(|(_, directive)| directive.next.index() <= next) {
             let (_, start, _) = tree.source.texts.locate(directive.lines[0]);
-            let place = format!("{}:{}", start.line, start.column);
+            let location = format!("{}:{}", start.line, start.column);
             let indentation = "  ".repeat(depth.min(MAX_DEPTH));
-            let _ = writeln!(text, "{place:<8} {indentation}Directive  {}", directive_text(tree, &directives, id));
+            let _ = writeln!(text, "{location:<8} {indentation}Directive  {}", directive_text(tree, &directives, id));
         }
     };
     for ((statement, depth), id) in tree.statements.iter().zip(depths(tree)).zip(0..) {
         write_directives(&mut text, id, depth);
         let (_, start, _) = tree.source.texts.locate(statement.span);
-        let place = format!("{}:{}", start.line, start.column);
+        let location = format!("{}:{}", start.line, start.column);
         let indentation = "  ".repeat(depth.min(MAX_DEPTH));
         let form = form_name(&statement.kind);
         let label = statement.label.map_or(String::new(), |label| format!("{label} "));
@@ -41,7 +41,7 @@ pub fn tree_text(tree: &Tree) -> String {
         }
         writer.statement(&statement.kind);
         // Writing to a string does not fail.
-        let _ = writeln!(text, "{place:<8} {indentation}{form}  {label}{}", writer.text());
+        let _ = writeln!(text, "{location:<8} {indentation}{form}  {label}{}", writer.text());
     }
     write_directives(&mut text, tree.statements.len(), 0);
     text

@@ -35,10 +35,10 @@ impl Writer<'_> {
         self.suffix(suffix);
     }
 
-    pub(super) fn end(&mut self, of: Option<EndOf>, options: &Option<ArgumentList>, name: &Option<Identifier>) {
-        let Some(of) = of else { return self.put("end") };
-        self.put(&end_text(of).to_ascii_lowercase());
-        if of == EndOf::Team {
+    pub(super) fn end(&mut self, end_kind: Option<EndOf>, options: &Option<ArgumentList>, name: &Option<Identifier>) {
+        let Some(end_kind) = end_kind else { return self.put("end") };
+        self.put(&end_text(end_kind).to_ascii_lowercase());
+        if end_kind == EndOf::Team {
             self.optional_arguments(options);
         }
         self.trailing_name(name);

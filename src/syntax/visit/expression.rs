@@ -30,12 +30,12 @@ pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression:
             values.iter().for_each(|value| visitor.expression(value, Access::Read));
         }
         ExpressionKind::ImpliedDo(implied) => walk_implied_do(visitor, implied, access),
-        ExpressionKind::Conditional(branches, otherwise) => {
+        ExpressionKind::Conditional(branches, alternative) => {
             for (test, value) in branches {
                 visitor.expression(test, Access::Read);
                 visitor.expression(value, access);
             }
-            visitor.expression(otherwise, access);
+            visitor.expression(alternative, access);
         }
         ExpressionKind::PercentFunction(_, argument) => visitor.expression(argument, access),
         ExpressionKind::Repeat(count, value) => {
@@ -48,8 +48,8 @@ pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression:
 fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied: &'t ImpliedDo, access: Access) {
     implied.items.iter().for_each(|item| visitor.expression(item, access));
     implied.type_spec.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));
-    let is_of_io = matches!(access, Access::Input | Access::Output);
-    let variable = if is_of_io { Access::DoVariable } else { Access::Index };
+    let is_in_io_list = matches!(access, Access::Input | Access::Output);
+    let variable = if is_in_io_list { Access::DoVariable } else { Access::Index };
     visitor.name(implied.variable, variable);
     let bounds = [&implied.lower, &implied.upper].into_iter().chain(&implied.step);
     bounds.for_each(|bound| visitor.expression(bound, Access::Read));
@@ -59,8 +59,8 @@ fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied: &'t Im
 /// are visited as `Access::Argument`, and everything else as `Access::Read`.
 pub fn walk_reference<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, reference: &'t Reference, access: Access) {
     let last = reference.parts.len().saturating_sub(1);
-    for (at, part) in reference.parts.iter().enumerate() {
-        let inner = if at == last && access == Access::Called { Access::Argument } else { Access::Read };
+    for (position, part) in reference.parts.iter().enumerate() {
+        let inner = if position == last && access == Access::Called { Access::Argument } else { Access::Read };
         part.lists.iter().for_each(|list| walk_list(visitor, list, inner));
         part.image.iter().for_each(|image| walk_list(visitor, image, Access::Read));
     }

@@ -90,9 +90,9 @@ impl Generator<'_> {
             8 => format!("{label} read (10, *) {variable}\n{}if ({condition}) go to {label}", self.block(depth)),
             _ => {
                 self.ahead.push(label);
-                let passed = self.block(depth);
+                let skipped_block = self.block(depth);
                 self.ahead.pop();
-                format!("{passed}{label} continue")
+                format!("{skipped_block}{label} continue")
             }
         }
     }
@@ -132,8 +132,8 @@ impl Generator<'_> {
     fn call(&mut self) -> String {
         match self.random.below(self.procedure) {
             _ if self.procedure == 0 => "continue".to_owned(),
-            called if is_function(called) => format!("l = next{called}(k)"),
-            called => format!("call next{called}({})", self.random.pick(&["k", "l"])),
+            callee if is_function(callee) => format!("l = next{callee}(k)"),
+            callee => format!("call next{callee}({})", self.random.pick(&["k", "l"])),
         }
     }
 

@@ -18,37 +18,42 @@ const DATA_FILES: usize = 6;
 pub fn errors_in_data_make_random_programs_fail() {
     let (first, programs) =
         (setting("CAMFORT_SEED").unwrap_or(0), setting("CAMFORT_INPUTS").unwrap_or(round_size(100)));
-    let (mut passing, mut failing, mut found, mut wrong) = (0, 0, 0, Vec::new());
+    let (mut passing_runs, mut failing, mut detected_failures, mut false_alarms) = (0, 0, 0, Vec::new());
     for seed in first..first + programs {
         let mut random = Random::new(seed);
         let source = generate::program(&mut random);
         let folder = Folder::with(&[("main.f90", &source)]);
-        let program = compiled_with_checks(&source, &folder.path(".")).unwrap_or_else(|said| panic!("{said}"));
-        let fails = |lines: &[String]| {
+        let program = compiled_with_checks(&source, &folder.path(".")).unwrap_or_else(|errors| panic!("{errors}"));
+        let fails_on = |lines: &[String]| {
             std::fs::write(folder.path("data"), lines.concat()).unwrap();
             !Command::new(&program).current_dir(folder.path(".")).output().unwrap().status.success()
         };
         for _ in 0..DATA_FILES {
             let mut lines = generate::data(&mut random);
-            if !fails(&lines) {
+            if !fails_on(&lines) {
                 let lengths: Vec<usize> = (0..lines.len()).collect();
-                lines.truncate(lengths.partition_point(|&length| fails(&lines[..length])));
+                lines.truncate(lengths.partition_point(|&length| fails_on(&lines[..length])));
             }
-            let fails = fails(&lines);
+            let has_failed = fails_on(&lines);
             let checked = folder.run(&["inputs", "-v", "--format=concise", "--check=data", "main.f90"]);
             let has_errors = checked.status == 1;
-            passing += usize::from(!fails);
-            failing += usize::from(fails);
-            found += usize::from(fails && has_errors);
-            let told = checked.output + &checked.notes;
-            if !fails && (has_errors || told.contains("I004")) || told.contains("internal error") {
-                wrong.push(format!("== seed {seed}\n{source}--\n{}--\n{told}", lines.concat()));
+            passing_runs += usize::from(!has_failed);
+            failing += usize::from(has_failed);
+            detected_failures += usize::from(has_failed && has_errors);
+            let report = checked.output + &checked.notes;
+            if !has_failed && (has_errors || report.contains("I004")) || report.contains("internal error") {
+                false_alarms.push(format!("== seed {seed}\n{source}--\n{}--\n{report}", lines.concat()));
                 break;
             }
         }
     }
-    eprintln!("{passing} runs pass, {failing} fail; {found} of these are found");
-    assert!(wrong.is_empty(), "{} programs with errors that are none\n{}", wrong.len(), wrong.concat());
-    assert!(passing >= failing / 2, "only {passing} runs pass: they say little");
-    assert!(found * 2 >= failing, "only {found} of {failing} failures are found");
+    eprintln!("{passing_runs} runs pass, {failing} fail; {detected_failures} of these are found");
+    assert!(
+        false_alarms.is_empty(),
+        "{} programs with errors that are none\n{}",
+        false_alarms.len(),
+        false_alarms.concat()
+    );
+    assert!(passing_runs >= failing / 2, "only {passing_runs} runs pass: they say little");
+    assert!(detected_failures * 2 >= failing, "only {detected_failures} of {failing} failures are found");
 }

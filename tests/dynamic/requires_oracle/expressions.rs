@@ -5,13 +5,14 @@ use super::program::{Kind, TEXTS, Variable, literal};
 
 impl Generator {
     /// Picks a variable that satisfies a predicate.
-    pub fn variable(&mut self, suits: impl Fn(&Variable) -> bool) -> Option<Variable> {
-        let fitting: Vec<Variable> = self.scope.variables.iter().filter(|one| suits(one)).cloned().collect();
-        if fitting.is_empty() { None } else { Some(self.random.pick(&fitting).clone()) }
+    pub fn variable(&mut self, predicate: impl Fn(&Variable) -> bool) -> Option<Variable> {
+        let candidates: Vec<Variable> =
+            self.scope.variables.iter().filter(|variable| predicate(variable)).cloned().collect();
+        if candidates.is_empty() { None } else { Some(self.random.pick(&candidates).clone()) }
     }
 
     fn scalar(&mut self, kind: Kind) -> Option<String> {
-        Some(self.variable(|one| one.kind == kind && one.extent.is_none())?.name)
+        Some(self.variable(|variable| variable.kind == kind && variable.extent.is_none())?.name)
     }
 
     pub fn constant(&mut self, kind: Kind) -> String {
@@ -36,21 +37,21 @@ impl Generator {
                 _ => self.scalar(Kind::Integer).unwrap_or_else(|| self.constant(Kind::Integer)),
             };
         }
-        let (one, small) = (self.integer(depth - 1), self.random.between(2, 4));
+        let (operand, small) = (self.integer(depth - 1), self.random.between(2, 4));
         match self.random.below(17) {
-            0..3 => format!("{one} + {}", self.term()),
-            3 | 4 => format!("{one} - {}", self.term()),
-            5 | 6 => format!("{small} * ({one})"),
-            7 => format!("({one}) / {small}"),
-            8 => format!("mod({one}, {small})"),
-            9 => format!("min({one}, {})", self.integer(depth - 1)),
-            10 => format!("max({one}, {})", self.integer(depth - 1)),
-            11 => format!("abs({one})"),
-            12 => format!("-({one})"),
+            0..3 => format!("{operand} + {}", self.term()),
+            3 | 4 => format!("{operand} - {}", self.term()),
+            5 | 6 => format!("{small} * ({operand})"),
+            7 => format!("({operand}) / {small}"),
+            8 => format!("mod({operand}, {small})"),
+            9 => format!("min({operand}, {})", self.integer(depth - 1)),
+            10 => format!("max({operand}, {})", self.integer(depth - 1)),
+            11 => format!("abs({operand})"),
+            12 => format!("-({operand})"),
             13 => self.reduction(),
-            14 => format!("merge({one}, {}, {})", self.integer(0), self.logical(0)),
+            14 => format!("merge({operand}, {}, {})", self.integer(0), self.logical(0)),
             15 => format!("int({})", self.real(0)),
-            _ => self.function(depth - 1).unwrap_or(one),
+            _ => self.function(depth - 1).unwrap_or(operand),
         }
     }
 
@@ -64,7 +65,7 @@ impl Generator {
 
     /// Generates a reference to an array element.
     fn element(&mut self, kind: Kind) -> String {
-        let Some(array) = self.variable(|one| one.kind == kind && one.extent.is_some()) else {
+        let Some(array) = self.variable(|variable| variable.kind == kind && variable.extent.is_some()) else {
             return self.constant(kind);
         };
         let extent = array.extent.unwrap_or(1) as i64;
@@ -76,7 +77,7 @@ impl Generator {
 
     /// Generates a reduction over an array, or an inquiry about its size.
     fn reduction(&mut self) -> String {
-        let Some(array) = self.variable(|one| one.kind == Kind::Integer && one.extent.is_some()) else {
+        let Some(array) = self.variable(|variable| variable.kind == Kind::Integer && variable.extent.is_some()) else {
             return self.constant(Kind::Integer);
         };
         let function = *self.random.pick(&["minval", "maxval", "sum", "size", "count"]);
@@ -89,7 +90,7 @@ impl Generator {
     /// Generates a reference to one of the program's functions.
     fn function(&mut self, depth: u32) -> Option<String> {
         let functions: Vec<_> =
-            self.procedures.iter().filter(|one| one.is_function && !one.can_fail).cloned().collect();
+            self.procedures.iter().filter(|procedure| procedure.is_function && !procedure.can_fail).cloned().collect();
         if functions.is_empty() {
             return None;
         }
@@ -107,16 +108,16 @@ impl Generator {
                 _ => self.scalar(Kind::Real).unwrap_or_else(|| self.constant(Kind::Real)),
             };
         }
-        let one = self.real(depth - 1);
+        let operand = self.real(depth - 1);
         match self.random.below(8) {
-            0 => format!("{one} + {}", self.constant(Kind::Real)),
-            1 => format!("2.0 * ({one})"),
-            2 => format!("({one}) / 2.0"),
+            0 => format!("{operand} + {}", self.constant(Kind::Real)),
+            1 => format!("2.0 * ({operand})"),
+            2 => format!("({operand}) / 2.0"),
             3 => format!("real({})", self.integer(depth - 1)),
-            4 => format!("max({one}, {})", self.real(depth - 1)),
-            5 => format!("abs({one})"),
+            4 => format!("max({operand}, {})", self.real(depth - 1)),
+            5 => format!("abs({operand})"),
             6 => format!("0.5 * {}", self.term()),
-            _ => format!("{one} - ({})", self.real(depth - 1)),
+            _ => format!("{operand} - ({})", self.real(depth - 1)),
         }
     }
 
@@ -129,12 +130,12 @@ impl Generator {
 
     pub fn logical(&mut self, depth: u32) -> String {
         if depth > 0 && self.random.chance(35) {
-            let (one, other) = (self.logical(depth - 1), self.logical(depth - 1));
+            let (left, right) = (self.logical(depth - 1), self.logical(depth - 1));
             return match self.random.below(9) {
-                0..4 => format!("({one}) .and. ({other})"),
-                4..7 => format!("({one}) .or. ({other})"),
-                7 => format!(".not. ({one})"),
-                _ => format!("(({one}) .eqv. ({other}))"),
+                0..4 => format!("({left}) .and. ({right})"),
+                4..7 => format!("({left}) .or. ({right})"),
+                7 => format!(".not. ({left})"),
+                _ => format!("(({left}) .eqv. ({right}))"),
             };
         }
         self.comparison()
@@ -147,8 +148,8 @@ impl Generator {
             6 | 7 => format!("{} {relation} {}", self.real(1), self.real(1)),
             8 => match self.scalar(Kind::Text) {
                 Some(text) => {
-                    let is_same = *self.random.pick(&["==", "/="]);
-                    format!("{text} {is_same} '{}'", self.random.pick(&TEXTS))
+                    let operator = *self.random.pick(&["==", "/="]);
+                    format!("{text} {operator} '{}'", self.random.pick(&TEXTS))
                 }
                 None => format!("{} {relation} 0", self.integer(1)),
             },
@@ -170,13 +171,13 @@ impl Generator {
     }
 
     fn of_all_elements(&mut self, relation: &str) -> String {
-        let Some(array) = self.variable(|one| one.extent.is_some()) else {
+        let Some(array) = self.variable(|variable| variable.extent.is_some()) else {
             return format!("{} {relation} 5", self.integer(1));
         };
-        let (name, other) = (array.name, self.expression(array.kind, 1));
+        let (name, operand) = (array.name, self.expression(array.kind, 1));
         let section = *self.random.pick(&["", "", "(2:)", "(:3)", "(1:4:2)"]);
         let function = *self.random.pick(&["any", "all"]);
-        format!("{function}({name}{section} {relation} {other})")
+        format!("{function}({name}{section} {relation} {operand})")
     }
 
     fn part_of_text(&mut self, text: &str) -> String {

@@ -113,7 +113,7 @@ impl Generator {
         self.program.close("end subroutine");
     }
 
-    fn dummy(&mut self, at: u64, can_give_back: bool) -> Dummy {
+    fn dummy(&mut self, position: u64, can_give_back: bool) -> Dummy {
         let kind = *self.random.pick(&KINDS);
         let intent = match self.random.below(10) {
             0 if can_give_back && kind != Kind::Text => "inout",
@@ -121,7 +121,7 @@ impl Generator {
             _ => "in",
         };
         let is_array = intent == "in" && matches!(kind, Kind::Integer | Kind::Real) && self.random.chance(15);
-        let mut variable = Variable::scalar(format!("d{at}"), kind, intent != "in");
+        let mut variable = Variable::scalar(format!("d{position}"), kind, intent != "in");
         variable.extent = is_array.then_some(4);
         Dummy { variable, intent, is_optional: false }
     }
@@ -130,7 +130,7 @@ impl Generator {
     fn helper(&mut self, name: &str, is_in_module: bool) {
         let is_function = self.random.chance(30);
         let mut dummies: Vec<Dummy> =
-            (0..self.random.between(1, 3)).map(|at| self.dummy(at as u64, !is_function)).collect();
+            (0..self.random.between(1, 3)).map(|position| self.dummy(position as u64, !is_function)).collect();
         if is_function {
             dummies.iter_mut().for_each(|dummy| dummy.variable.extent = None);
         } else if self.random.chance(40) {
@@ -160,8 +160,13 @@ impl Generator {
             self.program.line(format!("{name} = {value}"));
             self.scope.is_quiet = self.random.chance(70);
             // The order of function calls in an expression is unspecified.
-            let is_of_host = |one: &Variable| self.program.host.iter().any(|host| host.name == one.name);
-            self.scope.variables.iter_mut().filter(|one| is_of_host(one)).for_each(|one| one.is_assignable = false);
+            let is_host_variable =
+                |variable: &Variable| self.program.host.iter().any(|host| host.name == variable.name);
+            self.scope
+                .variables
+                .iter_mut()
+                .filter(|variable| is_host_variable(variable))
+                .for_each(|variable| variable.is_assignable = false);
         }
         let count = self.random.between(1, if is_function { 2 } else { 4 });
         if dummies.iter().any(|dummy| dummy.variable.name == "info") && self.random.chance(60) {
@@ -190,7 +195,7 @@ impl Generator {
     /// Generates local variables that are computed from the inputs. `opening` is the procedure's first line.
     fn locals(&mut self, opening: usize) {
         let locals: Vec<Variable> = (0..self.random.between(1, 3))
-            .map(|at| Variable::scalar(format!("k{at}"), *self.random.pick(&KINDS), true))
+            .map(|number| Variable::scalar(format!("k{number}"), *self.random.pick(&KINDS), true))
             .collect();
         let has_array = self.random.chance(20);
         for local in &locals {
@@ -202,7 +207,7 @@ impl Generator {
             .scope
             .variables
             .iter()
-            .filter(|one| one.name == "info" || one.is_assignable && one.name.starts_with('d'))
+            .filter(|variable| variable.name == "info" || variable.is_assignable && variable.name.starts_with('d'))
             .cloned()
             .collect();
         self.program.line("integer :: i, j");
@@ -231,16 +236,17 @@ impl Generator {
     /// Generates the entry procedure, which nothing calls.
     fn entry(&mut self, name: &str, uses: &str) {
         let entry = self.program.entry;
-        let mut given: Vec<Dummy> = (0..self.random.between(2, 5)).map(|at| self.dummy(at as u64, false)).collect();
+        let mut inputs: Vec<Dummy> =
+            (0..self.random.between(2, 5)).map(|position| self.dummy(position as u64, false)).collect();
         if entry == Entry::Arguments && uses.is_empty() {
-            for dummy in &mut given[1..] {
+            for dummy in &mut inputs[1..] {
                 dummy.is_optional = dummy.variable.extent.is_none() && self.random.chance(20);
                 if dummy.is_optional {
                     self.program.optional.push(dummy.variable.name.clone());
                 }
             }
         }
-        let names: Vec<String> = given.iter().map(|dummy| dummy.variable.name.clone()).collect();
+        let names: Vec<String> = inputs.iter().map(|dummy| dummy.variable.name.clone()).collect();
         let (opening, closing) = match entry {
             Entry::Main => (format!("program {name}"), format!("end program {name}")),
             Entry::Namelist => (format!("subroutine {name}()"), "end subroutine".to_owned()),
@@ -251,27 +257,29 @@ impl Generator {
         if !uses.is_empty() {
             self.program.line(uses);
             self.program.line("implicit none");
-            if let Some(outside) = self.procedures.iter().find(|one| !one.is_in_module && one.is_function) {
-                self.program.line(format!("integer, external :: {}", outside.name));
+            if let Some(external_function) =
+                self.procedures.iter().find(|procedure| !procedure.is_in_module && procedure.is_function)
+            {
+                self.program.line(format!("integer, external :: {}", external_function.name));
             }
         }
         if entry == Entry::Arguments {
-            self.begin(&given);
+            self.begin(&inputs);
         } else {
             self.begin(&[]);
-            for dummy in &given {
+            for dummy in &inputs {
                 let mut variable = dummy.variable.clone();
                 variable.is_assignable = true;
                 self.program.line(variable.declared(""));
             }
             self.program.line(format!("namelist /settings/ {}", names.join(", ")));
         }
-        self.program.given = given.iter().map(|dummy| dummy.variable.clone()).collect();
+        self.program.given = inputs.iter().map(|dummy| dummy.variable.clone()).collect();
         self.scope.can_return = entry != Entry::Main;
         if entry == Entry::Arguments {
             self.locals(line);
         } else {
-            self.read_settings(&given);
+            self.read_settings(&inputs);
         }
         let count = self.random.between(3, 7);
         self.statements(count as u64, 3);
@@ -279,9 +287,9 @@ impl Generator {
     }
 
     /// Generates default values, and the READ that may replace them.
-    fn read_settings(&mut self, given: &[Dummy]) {
+    fn read_settings(&mut self, inputs: &[Dummy]) {
         self.program.line("integer :: i, j");
-        for dummy in given {
+        for dummy in inputs {
             let value = dummy.variable.value(&mut self.random);
             let text = literal(&value);
             let text = if dummy.variable.extent.is_some() { format!("[{text}]") } else { text };

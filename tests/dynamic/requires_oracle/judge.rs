@@ -43,19 +43,25 @@ pub struct Said<'r> {
 }
 
 /// Extracts the results for one program from the JSON output.
-pub fn said<'r>(listed: &'r Value, program: &Program) -> Said<'r> {
-    let of_file = |one: &&Value| one["path"] == *program.file();
-    let all = |part: &str| listed[part].as_array().into_iter().flatten().filter(of_file);
-    let procedure = all("procedures").find(|one| one["procedure"] == *program.name);
+pub fn said<'r>(document: &'r Value, program: &Program) -> Said<'r> {
+    let is_in_file = |record: &&Value| record["path"] == *program.file();
+    let records = |part: &str| document[part].as_array().into_iter().flatten().filter(is_in_file);
+    let procedure = records("procedures").find(|record| record["procedure"] == *program.name);
     let procedure = procedure.unwrap_or_else(|| panic!("{} is not listed", program.name));
     let mut approximate = BTreeSet::new();
-    for one in all("procedures") {
-        let open = one["requirements"].as_array().into_iter().flatten().filter(|one| one["exact"] != true);
-        approximate.extend(open.chain(one["undecided"].as_array().into_iter().flatten()).map(line));
+    for procedure_record in records("procedures") {
+        let open = procedure_record["requirements"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|requirement| requirement["exact"] != true);
+        approximate.extend(open.chain(procedure_record["undecided"].as_array().into_iter().flatten()).map(line));
     }
-    let certain = all("findings").filter(|one| one["code"] == "R001" || one["code"] == "R002");
-    let certain = certain.map(|one| (number(&one["span"]["start"]["line"]), one["code"].to_string())).collect();
-    Said { procedure, approximate, certain }
+    let certain_findings = records("findings").filter(|finding| finding["code"] == "R001" || finding["code"] == "R002");
+    let certain_failures = certain_findings
+        .map(|finding| (number(&finding["span"]["start"]["line"]), finding["code"].to_string()))
+        .collect();
+    Said { procedure, approximate, certain: certain_failures }
 }
 
 fn number(value: &Value) -> usize {
@@ -68,19 +74,19 @@ fn line(requirement: &Value) -> usize {
 
 impl Figures {
     /// Adds the requirements of a program to the totals.
-    pub fn count(&mut self, said: &Said<'_>) {
+    pub fn count(&mut self, report: &Said<'_>) {
         self.programs += 1;
-        for requirement in said.procedure["requirements"].as_array().into_iter().flatten() {
+        for requirement in report.procedure["requirements"].as_array().into_iter().flatten() {
             match requirement["exact"] == true {
                 true => self.requirements.0 += 1,
                 false => self.requirements.1 += 1,
             }
         }
-        self.requirements.2 += said.procedure["undecided"].as_array().map_or(0, Vec::len);
+        self.requirements.2 += report.procedure["undecided"].as_array().map_or(0, Vec::len);
     }
 
     /// Compares the results with one run, and returns the disagreements.
-    pub fn judge(&mut self, said: &Said<'_>, environment: &Environment, run: &Run) -> Vec<String> {
+    pub fn judge(&mut self, report: &Said<'_>, environment: &Environment, run: &Run) -> Vec<String> {
         self.runs += 1;
         let failing = match run.end {
             End::Normal => None,
@@ -91,50 +97,60 @@ impl Figures {
             }
         };
         // If a procedure never returns, the failure is located at its call.
-        let mut places: BTreeSet<usize> = failing.into_iter().collect();
+        let mut failure_lines: BTreeSet<usize> = failing.into_iter().collect();
         if failing.is_some() {
-            places.extend(&run.reached);
+            failure_lines.extend(&run.reached);
         }
-        let mut wrong = Vec::new();
-        let (mut exact, mut approximate, mut at_place) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
-        for requirement in said.procedure["requirements"].as_array().into_iter().flatten() {
+        let mut disagreements = Vec::new();
+        let (mut exact, mut approximate, mut exactness_at_failure) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
+        for requirement in report.procedure["requirements"].as_array().into_iter().flatten() {
             let (truth, is_exact) = (holds(&requirement["condition"], environment), requirement["exact"] == true);
-            if places.contains(&line(requirement)) {
-                at_place.push(is_exact);
+            if failure_lines.contains(&line(requirement)) {
+                exactness_at_failure.push(is_exact);
             }
             match (truth, is_exact) {
                 (Truth::False, true) => exact.insert(line(requirement)),
                 (Truth::False, false) => approximate.insert(line(requirement)),
                 (Truth::Unknown, true) => {
-                    wrong.push(format!("the exact one at {} has no value: {}", line(requirement), requirement["text"]));
+                    disagreements.push(format!(
+                        "the exact one at {} has no value: {}",
+                        line(requirement),
+                        requirement["text"]
+                    ));
                     false
                 }
                 (Truth::True, _) | (Truth::Unknown, false) => false,
             };
         }
-        let fails = failing.is_some();
-        self.failing += usize::from(fails);
+        let has_failed = failing.is_some();
+        self.failing += usize::from(has_failed);
         self.broken += usize::from(!exact.is_empty());
-        self.broken_failing += usize::from(!exact.is_empty() && fails);
+        self.broken_failing += usize::from(!exact.is_empty() && has_failed);
         if exact.is_empty() && !approximate.is_empty() {
             self.approximate.0 += 1;
-            self.approximate.1 += usize::from(fails);
+            self.approximate.1 += usize::from(has_failed);
         }
         match failing {
-            None if !exact.is_empty() => wrong.push(format!("exact ones at {exact:?} are false, but it does not fail")),
-            Some(_) if !exact.is_disjoint(&places) => self.found_at += 1,
-            Some(line) if at_place.iter().all(|is_exact| *is_exact) && said.approximate.is_disjoint(&places) => {
-                let what = if at_place.is_empty() { "nothing is required" } else { "exact ones hold" };
-                wrong.push(format!("it fails at {line}, where {what}"));
+            None if !exact.is_empty() => {
+                disagreements.push(format!("exact ones at {exact:?} are false, but it does not fail"))
+            }
+            Some(_) if !exact.is_disjoint(&failure_lines) => self.found_at += 1,
+            Some(line)
+                if exactness_at_failure.iter().all(|is_exact| *is_exact)
+                    && report.approximate.is_disjoint(&failure_lines) =>
+            {
+                let explanation =
+                    if exactness_at_failure.is_empty() { "nothing is required" } else { "exact ones hold" };
+                disagreements.push(format!("it fails at {line}, where {explanation}"));
             }
             None | Some(_) => {}
         }
-        for (line, code) in said.certain.iter().filter(|(line, _)| run.reached.contains(line)) {
+        for (line, code) in report.certain.iter().filter(|(line, _)| run.reached.contains(line)) {
             self.certain += 1;
-            if !fails {
-                wrong.push(format!("{code} at {line} was reached, but it does not fail"));
+            if !has_failed {
+                disagreements.push(format!("{code} at {line} was reached, but it does not fail"));
             }
         }
-        wrong
+        disagreements
     }
 }

@@ -52,26 +52,30 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
     let folder = Folder::with(&files);
     let mut arguments = vec!["requires", "--format", "json", "--config", FATAL];
     arguments.extend(files.iter().map(|(name, _)| *name));
-    let listed: Value = serde_json::from_str(&folder.run(&arguments).output).unwrap();
-    let executable = run::compile(&programs, &folder.path(".")).unwrap_or_else(|said| panic!("{said}"));
+    let document: Value = serde_json::from_str(&folder.run(&arguments).output).unwrap();
+    let executable = run::compile(&programs, &folder.path(".")).unwrap_or_else(|errors| panic!("{errors}"));
     for ((program, seed), number) in programs.iter().zip(seeds).zip(1..) {
-        let said = said(&listed, program);
-        figures.count(&said);
+        let report = said(&document, program);
+        figures.count(&report);
         let mut random = Random(seed ^ 0x5DEE_CE66);
-        let mut wrong: Vec<String> = Vec::new();
+        let mut disagreements: Vec<String> = Vec::new();
         for _ in 0..VALUES {
             let (valuation, input) = program.valuation(&mut random);
             let environment = Environment::new(&program.described(), &valuation);
             let run = run::run(&executable, number, &input);
-            let here = figures.judge(&said, &environment, &run);
-            wrong.extend(here.into_iter().map(|wrong| format!("{wrong}\n  with {valuation}, it ended {:?}", run.end)));
+            let run_disagreements = figures.judge(&report, &environment, &run);
+            disagreements.extend(
+                run_disagreements
+                    .into_iter()
+                    .map(|disagreement| format!("{disagreement}\n  with {valuation}, it ended {:?}", run.end)),
+            );
         }
-        if !wrong.is_empty() {
+        if !disagreements.is_empty() {
             figures.disagreements.push(format!(
                 "{}:\n{}{}",
                 program.name,
-                wrong.join("\n"),
-                shown(program, said.procedure)
+                disagreements.join("\n"),
+                shown(program, report.procedure)
             ));
         }
     }
@@ -81,9 +85,9 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
 fn shown(program: &Program, procedure: &Value) -> String {
     let mut text = String::new();
     if std::env::var_os("CAMFORT_SHOW").is_some() {
-        for one in procedure["requirements"].as_array().unwrap() {
-            let word = if one["exact"] == true { "exact" } else { "approx." };
-            text += &format!("\n  {}: {word} {}", one["at"]["line"], one["text"]);
+        for requirement in procedure["requirements"].as_array().unwrap() {
+            let word = if requirement["exact"] == true { "exact" } else { "approx." };
+            text += &format!("\n  {}: {word} {}", requirement["at"]["line"], requirement["text"]);
         }
         for (line, number) in program.text().lines().zip(1..) {
             text += &format!("\n{number:4} {line}");
@@ -93,12 +97,21 @@ fn shown(program: &Program, procedure: &Value) -> String {
 }
 
 fn print(figures: &Figures) {
-    let Figures { programs, runs, other, failing, broken, broken_failing, found_at, .. } = figures;
+    let Figures {
+        programs,
+        runs,
+        other: inconclusive_runs,
+        failing,
+        broken,
+        broken_failing,
+        found_at: located_failures,
+        ..
+    } = figures;
     let (exact, approximate, undecided) = figures.requirements;
     println!("{programs} programs: {exact} exact requirements, {approximate} approximate, {undecided} undecided");
-    println!("{runs} runs: {failing} fail, {other} end in a way that says nothing");
+    println!("{runs} runs: {failing} fail, {inconclusive_runs} end in a way that says nothing");
     println!("an exact requirement is false in {broken}: {broken_failing} of these fail");
-    println!("{found_at} of {failing} failures break an exact requirement at their place");
+    println!("{located_failures} of {failing} failures break an exact requirement at their place");
     println!("only approximate ones are false in {}: {} of these fail", figures.approximate.0, figures.approximate.1);
     println!("{} runs reach a call that always fails", figures.certain);
 }

@@ -184,9 +184,9 @@ impl Program {
 
     /// Returns the source for execution, in which a main program becomes a subroutine.
     pub fn probed(&self) -> String {
-        let as_subroutine =
+        let program_to_subroutine =
             |text: &str| text.replace(&format!("program {}", self.name), &format!("subroutine {}", self.name));
-        self.lines.iter().map(|(text, before)| format!("{before}{}\n", as_subroutine(text))).collect::<String>()
+        self.lines.iter().map(|(text, before)| format!("{before}{}\n", program_to_subroutine(text))).collect::<String>()
             + &self.driver()
     }
 
@@ -206,11 +206,12 @@ impl Program {
                     let _ = writeln!(text, "{}, allocatable :: p_{present}", variable.kind.declared());
                 }
             }
-            let given = self.given.iter().flat_map(|one| {
-                let present = is_optional(one).then(|| format!("has_{}", one.name));
-                [Some(one.name.clone()), present].into_iter().flatten()
+            let input_names = self.given.iter().flat_map(|variable| {
+                let present = is_optional(variable).then(|| format!("has_{}", variable.name));
+                [Some(variable.name.clone()), present].into_iter().flatten()
             });
-            let names: Vec<String> = given.chain(self.host.iter().map(|one| one.name.clone())).collect();
+            let names: Vec<String> =
+                input_names.chain(self.host.iter().map(|variable| variable.name.clone())).collect();
             let _ = writeln!(text, "namelist /values/ {}\nread (*, nml=values)", names.join(", "));
             let mut actual = Vec::new();
             for variable in &self.given {
@@ -266,18 +267,18 @@ impl Program {
 
     /// Describes the entry procedure as JSON for the evaluator.
     pub fn described(&self) -> Value {
-        let described = |variable: &Variable| {
+        let describe = |variable: &Variable| {
             let kind = variable.kind.declared();
             match self.defaults.get(&variable.name) {
                 Some(default) => json!({ "name": variable.name, "type": kind, "default": default }),
                 None => json!({ "name": variable.name, "type": kind }),
             }
         };
-        let given: Vec<Value> = self.given.iter().chain(&self.host).map(described).collect();
+        let inputs: Vec<Value> = self.given.iter().chain(&self.host).map(describe).collect();
         match self.entry {
-            Entry::Arguments => json!({ "arguments": given }),
+            Entry::Arguments => json!({ "arguments": inputs }),
             Entry::Namelist | Entry::Main => {
-                json!({ "arguments": given, "namelists": [{ "variables": given.iter().filter(|one| one["default"] != Value::Null).collect::<Vec<_>>() }] })
+                json!({ "arguments": inputs, "namelists": [{ "variables": inputs.iter().filter(|input| input["default"] != Value::Null).collect::<Vec<_>>() }] })
             }
         }
     }

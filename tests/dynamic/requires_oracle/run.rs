@@ -76,16 +76,18 @@ pub fn run(executable: &Path, number: usize, input: &str) -> Run {
     // A program may end without reading its input, so a write error is not a failure.
     let _ = child.stdin.take().expect("it has an input").write_all(input.as_bytes());
     let output = child.wait_with_output().expect("it ends");
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    let reached = said.lines().filter_map(|line| line.strip_prefix("reached ")?.parse().ok()).collect();
-    let last = said.lines().rfind(|line| !line.starts_with("reached ") && !line.trim().is_empty()).unwrap_or("");
-    let place = last.strip_prefix("ERROR STOP ").or_else(|| last.strip_prefix("STOP "));
-    let end = match (place.map(|place| place.trim_start_matches("at ").trim().parse()), output.status.code()) {
-        (Some(Ok(0)), _) => End::Normal,
-        (Some(Ok(line)), _) => End::At(line),
-        (None, Some(0)) if last == "passed" || last.is_empty() => End::Normal,
-        (None, Some(code)) if last.is_empty() => End::At(code as usize),
-        _ => End::Other(format!("{:?} {last}", output.status.code())),
-    };
-    Run { reached, end }
+    let error_output = String::from_utf8_lossy(&output.stderr).into_owned();
+    let reached_lines = error_output.lines().filter_map(|line| line.strip_prefix("reached ")?.parse().ok()).collect();
+    let last =
+        error_output.lines().rfind(|line| !line.starts_with("reached ") && !line.trim().is_empty()).unwrap_or("");
+    let stop_code = last.strip_prefix("ERROR STOP ").or_else(|| last.strip_prefix("STOP "));
+    let end =
+        match (stop_code.map(|stop_code| stop_code.trim_start_matches("at ").trim().parse()), output.status.code()) {
+            (Some(Ok(0)), _) => End::Normal,
+            (Some(Ok(line)), _) => End::At(line),
+            (None, Some(0)) if last == "passed" || last.is_empty() => End::Normal,
+            (None, Some(code)) if last.is_empty() => End::At(code as usize),
+            _ => End::Other(format!("{:?} {last}", output.status.code())),
+        };
+    Run { reached: reached_lines, end }
 }

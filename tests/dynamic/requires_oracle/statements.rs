@@ -32,9 +32,9 @@ impl Generator {
     }
 
     fn assignment(&mut self) {
-        let Some(variable) = self.variable(|one| one.is_assignable) else { return };
+        let Some(variable) = self.variable(|variable| variable.is_assignable) else { return };
         let Variable { name, kind, extent, .. } = variable;
-        let place = match extent {
+        let target = match extent {
             Some(_) if self.random.chance(15) => name,
             Some(extent) => format!("{name}({})", self.random.between(1, extent as i64)),
             None => name,
@@ -42,18 +42,18 @@ impl Generator {
         let failing: Vec<Procedure> = self
             .procedures
             .iter()
-            .filter(|one| one.is_function && one.can_fail && !self.scope.is_quiet)
+            .filter(|procedure| procedure.is_function && procedure.can_fail && !self.scope.is_quiet)
             .cloned()
             .collect();
         if kind == Kind::Integer && !failing.is_empty() && self.random.chance(20) {
             let function = self.random.pick(&failing).clone();
             let actual: Vec<String> =
                 function.dummies.iter().map(|dummy| self.expression(dummy.variable.kind, 1)).collect();
-            self.program.traced(format!("{place} = {}({})", function.name, actual.join(", ")));
+            self.program.traced(format!("{target} = {}({})", function.name, actual.join(", ")));
             return;
         }
         let value = self.expression(kind, 2);
-        self.program.line(format!("{place} = {value}"));
+        self.program.line(format!("{target} = {value}"));
     }
 
     /// Generates a statement that stops the program with a failure. It can also be the action of an IF statement.
@@ -101,17 +101,17 @@ impl Generator {
     /// Generates a normal exit from the procedure, the iteration or the program.
     fn leave(&mut self) {
         let condition = self.logical(1);
-        let ways: &[&str] = match (self.scope.loops > 0, self.scope.can_return) {
+        let exit_statements: &[&str] = match (self.scope.loops > 0, self.scope.can_return) {
             (true, true) => &["exit", "cycle", "return"],
             (true, false) => &["exit", "cycle"],
             (false, true) => &["return", "return", "return", "stop", "stop 0"],
             (false, false) => &["stop", "stop 0"],
         };
-        let way = *self.random.pick(ways);
-        if self.scope.is_quiet && way.starts_with("stop") {
+        let exit_statement = *self.random.pick(exit_statements);
+        if self.scope.is_quiet && exit_statement.starts_with("stop") {
             return self.assignment();
         }
-        self.program.line(format!("if ({condition}) {way}"));
+        self.program.line(format!("if ({condition}) {exit_statement}"));
     }
 
     fn inside(&mut self, depth: u32) {
@@ -161,7 +161,7 @@ impl Generator {
     }
 
     fn select_text(&mut self, depth: u32) {
-        let Some(text) = self.variable(|one| one.kind == Kind::Text) else { return self.select(depth) };
+        let Some(text) = self.variable(|variable| variable.kind == Kind::Text) else { return self.select(depth) };
         self.program.open(format!("select case ({})", text.name));
         let mut texts = TEXTS;
         self.random.shuffle(&mut texts);
@@ -188,18 +188,18 @@ impl Generator {
     }
 
     fn loop_over_elements(&mut self) {
-        let Some(array) = self.variable(|one| one.extent.is_some()) else { return self.check() };
+        let Some(array) = self.variable(|variable| variable.extent.is_some()) else { return self.check() };
         let Some(counter) = self.counter() else { return self.check() };
         let extent = array.extent.unwrap_or(1);
         let element = format!("{}({counter})", array.name);
         self.program.open(format!("do {counter} = 1, {extent}"));
         let relation = *self.random.pick(&["<", ">", "=="]);
-        let other = self.expression(array.kind, 1);
+        let operand = self.expression(array.kind, 1);
         if self.scope.is_quiet {
-            self.program.line(format!("if ({element} {relation} {other}) exit"));
+            self.program.line(format!("if ({element} {relation} {operand}) exit"));
         } else {
             let action = self.failing(self.program.next_line());
-            self.program.line(format!("if ({element} {relation} {other}) {action}"));
+            self.program.line(format!("if ({element} {relation} {operand}) {action}"));
         }
         self.program.close("end do");
     }
@@ -217,19 +217,21 @@ impl Generator {
     }
 
     fn while_loop(&mut self) {
-        let variable = self.variable(|one| one.kind == Kind::Integer && one.extent.is_none() && one.is_assignable);
+        let variable = self
+            .variable(|variable| variable.kind == Kind::Integer && variable.extent.is_none() && variable.is_assignable);
         let Some(variable) = variable else { return self.check() };
         let (name, bound) = (variable.name, self.random.between(4, 12));
-        let more = if self.random.chance(30) { format!(" .and. {}", self.logical(0)) } else { String::new() };
-        self.program.open(format!("do while ({name} < {bound}{more})"));
+        let extra_condition =
+            if self.random.chance(30) { format!(" .and. {}", self.logical(0)) } else { String::new() };
+        self.program.open(format!("do while ({name} < {bound}{extra_condition})"));
         self.program.line(format!("{name} = {name} + {}", self.random.between(1, 3)));
         if self.random.chance(50) {
             // The body must not make the loop endless.
-            let kept = self.scope.clone();
-            self.scope.variables.retain(|one| one.name != name || !one.is_assignable);
+            let saved_scope = self.scope.clone();
+            self.scope.variables.retain(|variable| variable.name != name || !variable.is_assignable);
             self.scope.loops += 2;
             self.check();
-            self.scope = kept;
+            self.scope = saved_scope;
         }
         self.program.close("end do");
     }
@@ -261,7 +263,9 @@ impl Generator {
         let argument = self.random.pick(&optional).clone();
         let name = argument.name.clone();
         if self.random.chance(50) {
-            let local = self.variable(|one| one.kind == argument.kind && one.extent.is_none() && one.is_assignable);
+            let local = self.variable(|variable| {
+                variable.kind == argument.kind && variable.extent.is_none() && variable.is_assignable
+            });
             if let Some(local) = local {
                 let local = local.name;
                 let default = self.constant(argument.kind);
@@ -283,11 +287,13 @@ impl Generator {
 
     /// Generates argument checks in the style of LAPACK.
     pub fn status_checks(&mut self) {
-        let has_status = self.scope.variables.iter().any(|one| one.name == "info" && one.is_assignable);
+        let has_status = self.scope.variables.iter().any(|variable| variable.name == "info" && variable.is_assignable);
         let status = if has_status {
             "info".to_owned()
         } else {
-            let local = self.variable(|one| one.kind == Kind::Integer && one.extent.is_none() && one.is_assignable);
+            let local = self.variable(|variable| {
+                variable.kind == Kind::Integer && variable.extent.is_none() && variable.is_assignable
+            });
             let Some(local) = local else { return self.check() };
             local.name
         };
@@ -314,7 +320,8 @@ impl Generator {
 
     /// Generates a call of a known or an unknown procedure.
     fn call(&mut self) {
-        let integers = |one: &Variable| one.kind == Kind::Integer && one.extent.is_none() && one.is_assignable;
+        let integers =
+            |variable: &Variable| variable.kind == Kind::Integer && variable.extent.is_none() && variable.is_assignable;
         if !self.scope.is_quiet
             && self.random.chance(4)
             && let Some(variable) = self.variable(integers)
@@ -324,7 +331,7 @@ impl Generator {
         }
         let quiet = self.scope.is_quiet;
         let callable: Vec<Procedure> =
-            self.procedures.iter().filter(|one| !one.is_function && !quiet).cloned().collect();
+            self.procedures.iter().filter(|procedure| !procedure.is_function && !quiet).cloned().collect();
         if callable.is_empty() {
             return self.check();
         }
@@ -332,8 +339,8 @@ impl Generator {
         let Some(actual) = self.actual(&procedure) else { return self.check() };
         self.program.traced(format!("call {}({})", procedure.name, actual.join(", ")));
         let status = procedure.dummies.iter().position(|dummy| dummy.variable.name == "info");
-        if let Some(at) = status.filter(|_| self.random.chance(60)) {
-            let status = actual[at].rsplit('=').next().unwrap_or("").to_owned();
+        if let Some(position) = status.filter(|_| self.random.chance(60)) {
+            let status = actual[position].rsplit('=').next().unwrap_or("").to_owned();
             let action = self.failing(self.program.next_line());
             self.program.line(format!("if ({status} /= 0) {action}"));
         }
@@ -342,13 +349,13 @@ impl Generator {
     /// Generates actual arguments. Returns `None` if no variable is available for an output argument.
     fn actual(&mut self, procedure: &Procedure) -> Option<Vec<String>> {
         let mut changed: Vec<String> = Vec::new();
-        let host: Vec<String> = self.program.host.iter().map(|one| one.name.clone()).collect();
+        let host: Vec<String> = self.program.host.iter().map(|variable| variable.name.clone()).collect();
         for dummy in procedure.dummies.iter().filter(|dummy| dummy.intent != "in") {
-            let fits = |one: &Variable| {
-                let is_free = !changed.contains(&one.name) && !host.contains(&one.name);
-                one.kind == dummy.variable.kind && one.extent.is_none() && one.is_assignable && is_free
+            let is_suitable = |variable: &Variable| {
+                let is_free = !changed.contains(&variable.name) && !host.contains(&variable.name);
+                variable.kind == dummy.variable.kind && variable.extent.is_none() && variable.is_assignable && is_free
             };
-            changed.push(self.variable(fits)?.name);
+            changed.push(self.variable(is_suitable)?.name);
         }
         let mut next = changed.clone().into_iter();
         let mut actual = Vec::new();
@@ -369,17 +376,19 @@ impl Generator {
     /// Generates the actual argument for an input argument.
     fn value_for(&mut self, dummy: &Dummy, changed: &[String], host: &[String]) -> Option<String> {
         if dummy.is_optional && self.random.chance(50) {
-            let same = |one: &&Variable| one.kind == dummy.variable.kind;
+            let has_same_kind = |variable: &&Variable| variable.kind == dummy.variable.kind;
             return self
                 .scope
                 .optional
                 .iter()
-                .find(same)
+                .find(has_same_kind)
                 .filter(|_| self.random.chance(50))
-                .map(|one| one.name.clone());
+                .map(|variable| variable.name.clone());
         }
         if let Some(extent) = dummy.variable.extent {
-            if let Some(array) = self.variable(|one| one.extent == Some(extent) && one.kind == dummy.variable.kind) {
+            if let Some(array) =
+                self.variable(|variable| variable.extent == Some(extent) && variable.kind == dummy.variable.kind)
+            {
                 return Some(array.name);
             }
             let elements: Vec<String> = (0..extent).map(|_| self.expression(dummy.variable.kind, 0)).collect();

@@ -23,8 +23,8 @@ struct Operand {
 
 impl Generator {
     fn real_array(&mut self, rank: usize) -> Option<Array> {
-        let all = self.scope.whole(rank);
-        if all.is_empty() { None } else { Some(self.random.pick(&all).clone()) }
+        let candidates = self.scope.whole(rank);
+        if candidates.is_empty() { None } else { Some(self.random.pick(&candidates).clone()) }
     }
 
     fn like(&mut self, array: &Array) -> Array {
@@ -67,70 +67,72 @@ impl Generator {
     }
 
     /// Generates a section of rank 1 along one dimension of an array.
-    fn row(&mut self, array: &Array, dimension: usize, along: Along) -> Operand {
+    fn row(&mut self, array: &Array, dimension: usize, section: Along) -> Operand {
         let (mut subscripts, mut canaries) = (Vec::new(), Vec::new());
-        for (at, bounds) in array.bounds.iter().enumerate() {
-            if at == dimension {
-                subscripts.push(along.triplet.clone());
+        for (position, bounds) in array.bounds.iter().enumerate() {
+            if position == dimension {
+                subscripts.push(section.triplet.clone());
                 continue;
             }
             let is_first = self.random.chance(50);
             let subscript = bounds.upper.clone().filter(|_| !is_first).unwrap_or_else(|| bounds.lower.clone());
             if array.is_whole() {
-                let (name, at) = (&array.name, at + 1);
-                canaries.push(format!("lbound({name}, {at}) <= {subscript} .and. {subscript} <= ubound({name}, {at})"));
+                let (name, dimension_number) = (&array.name, position + 1);
+                canaries.push(format!("lbound({name}, {dimension_number}) <= {subscript} .and. {subscript} <= ubound({name}, {dimension_number})"));
             }
             subscripts.push(subscript);
         }
-        let is_whole = array.rank() == 1 && along.triplet == ":" && array.is_whole();
-        let subscripts = if is_whole { String::new() } else { format!("({})", subscripts.join(",")) };
+        let is_whole_array = array.rank() == 1 && section.triplet == ":" && array.is_whole();
+        let subscripts = if is_whole_array { String::new() } else { format!("({})", subscripts.join(",")) };
         Operand {
             text: format!("{}{subscripts}", array.name),
-            operands: vec![along.has_elements.clone()],
+            operands: vec![section.has_elements.clone()],
             canaries,
-            along,
+            along: section,
         }
     }
 
     /// Returns every pair of a real array and one of its dimensions.
     fn dimensions(&self) -> Vec<(Array, usize)> {
         let real = self.scope.arrays.iter().filter(|array| array.element == Element::Real);
-        real.flat_map(|array| (0..array.rank()).map(|at| (array.clone(), at))).collect()
+        real.flat_map(|array| (0..array.rank()).map(|dimension| (array.clone(), dimension))).collect()
     }
 
     /// Generates an array or section of rank 1.
     fn vector(&mut self) -> Option<Operand> {
-        let all = self.dimensions();
-        if all.is_empty() {
+        let candidates = self.dimensions();
+        if candidates.is_empty() {
             return None;
         }
-        let (array, at) = self.random.pick(&all).clone();
-        let along = self.triplet(&array.bounds[at]);
-        Some(self.row(&array, at, along))
+        let (array, dimension) = self.random.pick(&candidates).clone();
+        let section = self.triplet(&array.bounds[dimension]);
+        Some(self.row(&array, dimension, section))
     }
 
     /// Generates another vector, usually with the same extent.
-    fn vector_like(&mut self, along: &Along) -> Option<Operand> {
+    fn vector_like(&mut self, section: &Along) -> Option<Operand> {
         if self.slips(40) {
             return self.vector();
         }
-        let mut all = self.dimensions();
-        all.retain(|(array, at)| array.bounds[*at].text() == along.bounds.text());
-        if all.is_empty() {
+        let mut candidates = self.dimensions();
+        candidates.retain(|(array, dimension)| array.bounds[*dimension].text() == section.bounds.text());
+        if candidates.is_empty() {
             return None;
         }
-        let (array, at) = self.random.pick(&all).clone();
-        Some(self.row(&array, at, along.clone()))
+        let (array, dimension) = self.random.pick(&candidates).clone();
+        Some(self.row(&array, dimension, section.clone()))
     }
 
     /// Picks a matrix that can be used as a whole, usually with these bounds.
     fn matrix(&mut self, rows: Option<&Bounds>, columns: Option<&Bounds>) -> Option<Array> {
-        let mut all = self.scope.whole(2);
+        let mut candidates = self.scope.whole(2);
         if !self.slips(40) {
-            let fits = |own: &Bounds, wanted: Option<&Bounds>| wanted.is_none_or(|wanted| own.text() == wanted.text());
-            all.retain(|array| fits(&array.bounds[0], rows) && fits(&array.bounds[1], columns));
+            let bounds_match = |actual: &Bounds, required: Option<&Bounds>| {
+                required.is_none_or(|required| actual.text() == required.text())
+            };
+            candidates.retain(|array| bounds_match(&array.bounds[0], rows) && bounds_match(&array.bounds[1], columns));
         }
-        if all.is_empty() { None } else { Some(self.random.pick(&all).clone()) }
+        if candidates.is_empty() { None } else { Some(self.random.pick(&candidates).clone()) }
     }
 
     /// Generates an assignment to a section.
@@ -145,9 +147,9 @@ impl Generator {
         let mut operands = target.operands.clone();
         let mut values = Vec::new();
         for _ in 0..self.random.between(0, 2) {
-            let Some(one) = self.vector_like(&target.along) else { continue };
-            operands.extend(one.operands);
-            values.push(one.text);
+            let Some(operand) = self.vector_like(&target.along) else { continue };
+            operands.extend(operand.operands);
+            values.push(operand.text);
         }
         values.push("x".into());
         self.program.statement(format!("{} = {}", target.text, values.join(" + ")), Watch::operands(operands));
@@ -155,16 +157,16 @@ impl Generator {
 
     /// Generates an assignment to a section of full rank.
     fn block(&mut self, array: &Array) {
-        let other = self.like(array);
+        let source = self.like(array);
         let (mut left, mut right, mut operands) = (Vec::new(), Vec::new(), Vec::new());
-        for (bounds, others) in array.bounds.iter().zip(&other.bounds) {
-            let along = self.triplet(bounds);
-            let beside = if self.slips(40) { self.triplet(others) } else { along.clone() };
-            operands.extend([along.has_elements, beside.has_elements]);
-            left.push(along.triplet);
-            right.push(beside.triplet);
+        for (bounds, source_bounds) in array.bounds.iter().zip(&source.bounds) {
+            let target_section = self.triplet(bounds);
+            let source_section = if self.slips(40) { self.triplet(source_bounds) } else { target_section.clone() };
+            operands.extend([target_section.has_elements, source_section.has_elements]);
+            left.push(target_section.triplet);
+            right.push(source_section.triplet);
         }
-        let text = format!("{}({}) = {}({})", array.name, left.join(","), other.name, right.join(","));
+        let text = format!("{}({}) = {}({})", array.name, left.join(","), source.name, right.join(","));
         self.program.statement(text, Watch::operands(operands));
     }
 
@@ -172,30 +174,32 @@ impl Generator {
     pub fn whole(&mut self) {
         let rank = *self.random.pick(&[1, 1, 2, 2, 3]);
         let Some(target) = self.real_array(rank) else { return self.sections() };
-        let (one, other) = (self.like(&target), self.like(&target));
-        let names = [&target, &one, &other].map(|array| array.name.clone());
-        let operands: Vec<String> = [&target, &one, &other].map(Array::has_elements).to_vec();
-        let [target_name, one, other] = names;
+        let (first, second) = (self.like(&target), self.like(&target));
+        let names = [&target, &first, &second].map(|array| array.name.clone());
+        let operands: Vec<String> = [&target, &first, &second].map(Array::has_elements).to_vec();
+        let [target_name, first, second] = names;
         if target.is_allocatable {
             // The assignment reallocates the target, so any shape is valid.
-            let text = format!("{target_name}(:{}) = {one} + {other}", ",:".repeat(rank - 1));
+            let text = format!("{target_name}(:{}) = {first} + {second}", ",:".repeat(rank - 1));
             return self.program.statement(text, Watch::operands(operands));
         }
         let text = match self.random.below(7) {
-            0 => format!("where ({one} > 1.0) {target_name} = {other}"),
-            1 => format!("{target_name} = max({one}, {other})"),
-            2 => format!("{target_name} = merge({one}, {other}, {one} > 0.5)"),
-            3 => format!("{target_name} = {one}"),
-            4 => return self.where_construct(&target_name, &one, &other, operands),
-            _ => format!("{target_name} = {one} * {other} + x"),
+            0 => format!("where ({first} > 1.0) {target_name} = {second}"),
+            1 => format!("{target_name} = max({first}, {second})"),
+            2 => format!("{target_name} = merge({first}, {second}, {first} > 0.5)"),
+            3 => format!("{target_name} = {first}"),
+            4 => return self.where_construct(&target_name, &first, &second, operands),
+            _ => format!("{target_name} = {first} * {second} + x"),
         };
         self.program.statement(text, Watch::operands(operands));
     }
 
-    fn where_construct(&mut self, target: &str, one: &str, other: &str, operands: Vec<String>) {
-        self.program
-            .open(format!("where ({one} > 1.0)"), Watch { next: Some(".true.".into()), ..Watch::operands(operands) });
-        self.program.plain(format!("{target} = {other}"));
+    fn where_construct(&mut self, target: &str, mask_array: &str, source: &str, operands: Vec<String>) {
+        self.program.open(
+            format!("where ({mask_array} > 1.0)"),
+            Watch { next: Some(".true.".into()), ..Watch::operands(operands) },
+        );
+        self.program.plain(format!("{target} = {source}"));
         self.program.close("end where");
     }
 
@@ -209,28 +213,28 @@ impl Generator {
     }
 
     fn scalar_intrinsic(&mut self) {
-        let Some(one) = self.vector() else { return self.nothing() };
-        let Some(other) = self.vector_like(&one.along) else { return self.nothing() };
-        let mut operands = [one.operands, other.operands].concat();
-        let mut canaries = [one.canaries, other.canaries].concat();
-        let (one, other) = (one.text, other.text);
+        let Some(first) = self.vector() else { return self.nothing() };
+        let Some(second) = self.vector_like(&first.along) else { return self.nothing() };
+        let mut operands = [first.operands, second.operands].concat();
+        let mut canaries = [first.canaries, second.canaries].concat();
+        let (first, second) = (first.text, second.text);
         let text = match self.random.below(6) {
-            0 => format!("x = dot_product({one}, {other})"),
-            1 => format!("x = sum({one} * {other})"),
-            2 => format!("x = maxval({one} - {other})"),
-            3 => format!("x = merge(1.0, 2.0, all({one} > {other}))"),
-            4 => format!("x = sum({one}, mask = {other} > 1.0)"),
+            0 => format!("x = dot_product({first}, {second})"),
+            1 => format!("x = sum({first} * {second})"),
+            2 => format!("x = maxval({first} - {second})"),
+            3 => format!("x = merge(1.0, 2.0, all({first} > {second}))"),
+            4 => format!("x = sum({first}, mask = {second} > 1.0)"),
             _ => {
                 let Some(array) = self.real_array(2) else { return self.nothing() };
-                let other = self.like(&array);
-                operands = vec![array.has_elements(), other.has_elements()];
+                let second_array = self.like(&array);
+                operands = vec![array.has_elements(), second_array.has_elements()];
                 canaries.clear();
-                format!("x = norm2({} - {})", array.name, other.name)
+                format!("x = norm2({} - {})", array.name, second_array.name)
             }
         };
         let mut watch = Watch { canaries, ..Watch::operands(operands) };
         if text.contains("mask") {
-            watch = watch.shape(&one, &other);
+            watch = watch.shape(&first, &second);
         }
         self.program.statement(text, watch);
     }
@@ -239,15 +243,16 @@ impl Generator {
         let Some(target) = self.real_array(1).filter(|target| !target.is_allocatable) else {
             return self.scalar_intrinsic();
         };
-        let own = target.bounds[0].clone();
-        let of_target = Along { triplet: ":".into(), has_elements: target.has_elements(), bounds: own.clone() };
-        let Some(one) = self.vector_like(&of_target) else { return self.scalar_intrinsic() };
-        let mut operands = [one.operands, vec![target.has_elements()]].concat();
-        let mut canaries = one.canaries;
+        let target_bounds = target.bounds[0].clone();
+        let target_section =
+            Along { triplet: ":".into(), has_elements: target.has_elements(), bounds: target_bounds.clone() };
+        let Some(operand) = self.vector_like(&target_section) else { return self.scalar_intrinsic() };
+        let mut operands = [operand.operands, vec![target.has_elements()]].concat();
+        let mut canaries = operand.canaries;
         let value = match self.random.below(9) {
-            0 => format!("cshift({}, 1)", one.text),
-            1 => format!("eoshift({}, -1)", one.text),
-            2 if self.slips(50) => format!("[{}, x]", one.text),
+            0 => format!("cshift({}, 1)", operand.text),
+            1 => format!("eoshift({}, -1)", operand.text),
+            2 if self.slips(50) => format!("[{}, x]", operand.text),
             2 | 3 => {
                 let size = if self.slips(50) { self.size() } else { format!("size({})", target.name) };
                 canaries.clear();
@@ -256,7 +261,8 @@ impl Generator {
             }
             4 | 5 => {
                 let is_first = self.random.chance(50);
-                let (rows, columns) = if is_first { (None, Some(&own)) } else { (Some(&own), None) };
+                let (rows, columns) =
+                    if is_first { (None, Some(&target_bounds)) } else { (Some(&target_bounds), None) };
                 let Some(matrix) = self.matrix(rows, columns) else { return self.scalar_intrinsic() };
                 let function = *self.random.pick(&["sum", "maxval", "product"]);
                 operands = vec![target.has_elements(), matrix.has_elements()];
@@ -265,20 +271,21 @@ impl Generator {
             }
             6 | 7 => {
                 let is_first = self.random.chance(70);
-                let (rows, columns) = if is_first { (Some(&own), None) } else { (None, Some(&own)) };
+                let (rows, columns) =
+                    if is_first { (Some(&target_bounds), None) } else { (None, Some(&target_bounds)) };
                 let Some(matrix) = self.matrix(rows, columns) else { return self.scalar_intrinsic() };
-                let along = Along { bounds: matrix.bounds[usize::from(is_first)].clone(), ..of_target };
-                let Some(one) = self.vector_like(&along) else { return self.scalar_intrinsic() };
-                operands = [vec![target.has_elements(), matrix.has_elements()], one.operands].concat();
-                canaries = one.canaries;
-                let pair = if is_first { [matrix.name, one.text] } else { [one.text, matrix.name] };
+                let section = Along { bounds: matrix.bounds[usize::from(is_first)].clone(), ..target_section };
+                let Some(vector) = self.vector_like(&section) else { return self.scalar_intrinsic() };
+                operands = [vec![target.has_elements(), matrix.has_elements()], vector.operands].concat();
+                canaries = vector.canaries;
+                let pair = if is_first { [matrix.name, vector.text] } else { [vector.text, matrix.name] };
                 format!("matmul({})", pair.join(", "))
             }
             _ => {
                 let Some(matrix) = self.real_array(2) else { return self.scalar_intrinsic() };
                 operands.push(matrix.has_elements());
                 canaries.clear();
-                format!("reshape({}, [{}])", matrix.name, own.upper.clone().unwrap_or_default())
+                format!("reshape({}, [{}])", matrix.name, target_bounds.upper.clone().unwrap_or_default())
             }
         };
         self.assign(&target, &value, Watch { canaries, ..Watch::operands(operands) });
@@ -311,14 +318,15 @@ impl Generator {
             }
             5 => {
                 let is_first = self.random.chance(50);
-                let (along, other) = if is_first { (&columns, &rows) } else { (&rows, &columns) };
-                let along = Along { bounds: along.clone(), triplet: ":".into(), has_elements: target.has_elements() };
-                let Some(one) = self.vector_like(&along) else { return self.vector_intrinsic() };
-                let size = if self.slips(40) { self.size() } else { other.upper.clone().unwrap_or_default() };
-                operands.extend(one.operands);
-                canaries = one.canaries;
+                let (source_bounds, spread_bounds) = if is_first { (&columns, &rows) } else { (&rows, &columns) };
+                let section =
+                    Along { bounds: source_bounds.clone(), triplet: ":".into(), has_elements: target.has_elements() };
+                let Some(vector) = self.vector_like(&section) else { return self.vector_intrinsic() };
+                let size = if self.slips(40) { self.size() } else { spread_bounds.upper.clone().unwrap_or_default() };
+                operands.extend(vector.operands);
+                canaries = vector.canaries;
                 operands.push(format!("{size} > 0"));
-                format!("spread({}, {}, {size})", one.text, if is_first { 1 } else { 2 })
+                format!("spread({}, {}, {size})", vector.text, if is_first { 1 } else { 2 })
             }
             6 => {
                 let Some(matrix) = self.matrix(None, None) else { return self.vector_intrinsic() };
@@ -331,9 +339,9 @@ impl Generator {
                 format!("reshape({}, [{}])", matrix.name, sizes.join(", "))
             }
             _ => {
-                let other = self.like(&target);
-                operands.push(other.has_elements());
-                format!("cshift({}, 1, dim = {})", other.name, self.random.between(1, 2))
+                let source = self.like(&target);
+                operands.push(source.has_elements());
+                format!("cshift({}, 1, dim = {})", source.name, self.random.between(1, 2))
             }
         };
         self.assign(&target, &value, Watch { canaries, ..Watch::operands(operands) });

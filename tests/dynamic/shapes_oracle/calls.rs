@@ -19,17 +19,17 @@ impl Generator {
         let mut sizes: [Option<String>; 2] = [None, None];
         for dummy in &helper.arrays {
             let Some(array) = self.actual_array(dummy, helper.is_explicit) else { return self.intrinsic() };
-            for (at, bounds) in array.bounds.iter().enumerate().take(2).filter(|_| dummy.is_whole()) {
-                sizes[at].get_or_insert_with(|| extent(&array, bounds, at));
+            for (dimension, bounds) in array.bounds.iter().enumerate().take(2).filter(|_| dummy.is_whole()) {
+                sizes[dimension].get_or_insert_with(|| extent(&array, bounds, dimension));
             }
             actual.push((dummy, array));
         }
-        let (swapped, slip) = (self.slips(20), self.slips(20));
+        let (swapped, has_wrong_size) = (self.slips(20), self.slips(20));
         let mut sizes = sizes.map(|size| size.unwrap_or_else(|| self.size()));
         if swapped {
             sizes.reverse();
         }
-        if slip {
+        if has_wrong_size {
             sizes[0] = self.size();
         }
         let mut arguments = Vec::new();
@@ -72,12 +72,12 @@ impl Generator {
             });
         }
         let any_rank = is_explicit && self.slips(30);
-        let fits = |array: &&Array| {
+        let is_suitable = |array: &&Array| {
             let has_rank = if any_rank { array.rank() <= 2 } else { array.rank() == dummy.rank() };
             array.element == Element::Real && has_rank && array.is_whole()
         };
-        let all: Vec<Array> = self.scope.arrays.iter().filter(fits).cloned().collect();
-        if all.is_empty() { None } else { Some(self.random.pick(&all).clone()) }
+        let candidates: Vec<Array> = self.scope.arrays.iter().filter(is_suitable).cloned().collect();
+        if candidates.is_empty() { None } else { Some(self.random.pick(&candidates).clone()) }
     }
 
     /// Generates an actual argument, with the conditions that its dummy argument imposes.
@@ -99,17 +99,20 @@ impl Generator {
             }
             return name.clone();
         }
-        let (text, there) = if dummy.is_whole() && !array.is_assumed && self.random.chance(25) {
+        let (text, available_elements) = if dummy.is_whole() && !array.is_assumed && self.random.chance(25) {
             let subscripts: Vec<String> = array.bounds.iter().map(|bounds| self.corner(bounds)).collect();
             // The number of elements before the passed element.
             let mut before = Vec::new();
-            for (at, subscript) in subscripts.iter().enumerate() {
-                let stride: Vec<String> = (0..at).map(|at| format!("size({name}, {})", at + 1)).collect();
+            for (dimension, subscript) in subscripts.iter().enumerate() {
+                let stride: Vec<String> =
+                    (0..dimension).map(|lower_dimension| format!("size({name}, {})", lower_dimension + 1)).collect();
                 let stride = if stride.is_empty() { "1".to_owned() } else { stride.join("*") };
-                before.push(format!("({subscript} - lbound({name}, {}))*{stride}", at + 1));
-                let inside =
-                    format!("lbound({name}, {0}) <= {subscript} .and. {subscript} <= ubound({name}, {0})", at + 1);
-                watch.canaries.push(inside);
+                before.push(format!("({subscript} - lbound({name}, {}))*{stride}", dimension + 1));
+                let bounds_check = format!(
+                    "lbound({name}, {0}) <= {subscript} .and. {subscript} <= ubound({name}, {0})",
+                    dimension + 1
+                );
+                watch.canaries.push(bounds_check);
             }
             (format!("{name}({})", subscripts.join(",")), format!("size({name}) - ({})", before.join(" + ")))
         } else {
@@ -129,7 +132,7 @@ impl Generator {
             .collect();
         // The actual argument for an assumed-size array is always large enough.
         if dummy.is_whole() {
-            watch.canaries.push(format!("{} <= {there}", extents.join("*")));
+            watch.canaries.push(format!("{} <= {available_elements}", extents.join("*")));
         }
         text
     }
@@ -147,9 +150,9 @@ impl Generator {
 }
 
 /// Returns the extent of a dimension in the caller's terms.
-fn extent(array: &Array, bounds: &Bounds, at: usize) -> String {
+fn extent(array: &Array, bounds: &Bounds, dimension: usize) -> String {
     match &bounds.upper {
         Some(upper) if bounds.lower == "1" => upper.clone(),
-        _ => format!("size({}, {})", array.name, at + 1),
+        _ => format!("size({}, {})", array.name, dimension + 1),
     }
 }

@@ -171,17 +171,18 @@ impl Generator {
     fn dummy_array(&mut self, name: &str, is_explicit: bool) -> Array {
         let rank = self.random.between(1, 2) as usize;
         let is_assumed_size = is_explicit && self.random.chance(15);
-        let bound = |at: usize, random: &mut Random| {
-            let size = if random.chance(85) { ["n1", "n2"][at] } else { *random.pick(&["n1", "n2", "n1+1", "2*n2"]) };
+        let bound = |dimension: usize, random: &mut Random| {
+            let size =
+                if random.chance(85) { ["n1", "n2"][dimension] } else { *random.pick(&["n1", "n2", "n1+1", "2*n2"]) };
             let lower = if random.chance(15) { *random.pick(&["0", "2", "-1"]) } else { "1" };
             if !is_explicit {
-                return Bounds { lower: lower.into(), upper: Some(format!("ubound({name}, {})", at + 1)) };
+                return Bounds { lower: lower.into(), upper: Some(format!("ubound({name}, {})", dimension + 1)) };
             }
             let upper = if lower == "0" { format!("{size}-1") } else { size.to_owned() };
-            let is_open = is_assumed_size && at + 1 == rank;
+            let is_open = is_assumed_size && dimension + 1 == rank;
             Bounds { lower: lower.into(), upper: (!is_open).then_some(upper) }
         };
-        let bounds = (0..rank).map(|at| bound(at, &mut self.random)).collect();
+        let bounds = (0..rank).map(|dimension| bound(dimension, &mut self.random)).collect();
         Array { name: name.to_owned(), bounds, element: Element::Real, is_allocatable: false, is_assumed: !is_explicit }
     }
 
@@ -231,7 +232,7 @@ impl Generator {
         };
         let attribute = if is_allocatable { ", allocatable" } else { "" };
         self.program.plain(format!("{kind}{attribute} :: {name}({})", texts.join(", ")));
-        let is_constant = bounds.iter().all(|bounds| bounds.text().chars().all(|one| one.is_ascii_digit()));
+        let is_constant = bounds.iter().all(|bounds| bounds.text().chars().all(|character| character.is_ascii_digit()));
         if is_constant && !is_allocatable && self.random.chance(50) {
             let block = self.name("block");
             self.program.plain(format!("common /{block}/ {name}"));
@@ -300,13 +301,13 @@ impl Generator {
             }
             return self.program.close("end select");
         }
-        let other = self.random.pick(&self.scope.sizes).clone();
+        let other_size = self.random.pick(&self.scope.sizes).clone();
         let number = self.random.between(0, 4);
         let operator = *self.random.pick(&[">", ">=", "<", "==", "/=", "<="]);
         let condition = match self.random.below(4) {
-            0 => format!("{size} {operator} {other}"),
-            1 => format!("{size} {operator} {other} .and. {other} > {number}"),
-            2 => format!("{size} > {number} .or. {other} {operator} {size}"),
+            0 => format!("{size} {operator} {other_size}"),
+            1 => format!("{size} {operator} {other_size} .and. {other_size} > {number}"),
+            2 => format!("{size} > {number} .or. {other_size} {operator} {size}"),
             _ => format!("{size} {operator} {number}"),
         };
         self.program.open(format!("if ({condition}) then"), Watch::default());
@@ -321,16 +322,22 @@ impl Generator {
     /// Generates a call of a procedure that stops the program if its test fails.
     fn gate(&mut self) {
         let size = self.random.pick(&self.scope.sizes).clone();
-        let other = self.random.pick(&self.scope.sizes).clone();
-        let most = self.random.between(3, 6);
-        let none = Watch::default();
+        let other_size = self.random.pick(&self.scope.sizes).clone();
+        let maximum = self.random.between(3, 6);
+        let no_watch = Watch::default();
         match self.random.below(6) {
-            0 => self.program.statement(format!("call insist({size} <= {most})"), none),
-            1 => self.program.statement(format!("call insist({size} >= {other} .or. {other} < {most})"), none),
-            2 => self.program.statement(format!("call limit(most={most}, n={size})"), none),
-            3 => self.program.statement(format!("call limit({size} - {other}, {most} - 2)"), none),
-            4 => self.program.guarded(&format!("{size} > {most}"), "call halt()", none),
-            _ => self.program.guarded(&format!("{size} < {other} .and. {most} < {other}"), "call limit(t, 2)", none),
+            0 => self.program.statement(format!("call insist({size} <= {maximum})"), no_watch),
+            1 => self
+                .program
+                .statement(format!("call insist({size} >= {other_size} .or. {other_size} < {maximum})"), no_watch),
+            2 => self.program.statement(format!("call limit(most={maximum}, n={size})"), no_watch),
+            3 => self.program.statement(format!("call limit({size} - {other_size}, {maximum} - 2)"), no_watch),
+            4 => self.program.guarded(&format!("{size} > {maximum}"), "call halt()", no_watch),
+            _ => self.program.guarded(
+                &format!("{size} < {other_size} .and. {maximum} < {other_size}"),
+                "call limit(t, 2)",
+                no_watch,
+            ),
         }
     }
 
@@ -345,15 +352,15 @@ impl Generator {
     /// Generates an assignment to a scalar, which can then be used as a size.
     fn scalar(&mut self) {
         let size = self.random.pick(&self.scope.sizes).clone();
-        let other = self.random.pick(&self.scope.sizes).clone();
+        let other_size = self.random.pick(&self.scope.sizes).clone();
         let name = *self.random.pick(&["s1", "s2", "s1", "s2", "held(1)", "held(2)", "held(1 + mod(abs(t), 3))"]);
         let value = match self.random.below(7) {
             0 => format!("{size} + 1"),
             1 => format!("{size} - 1"),
             2 => format!("{size}/2"),
-            3 => format!("min({size}, {other})"),
-            4 => format!("max({size}, {other})"),
-            5 => format!("abs({size} - {other})"),
+            3 => format!("min({size}, {other_size})"),
+            4 => format!("max({size}, {other_size})"),
+            5 => format!("abs({size} - {other_size})"),
             _ => format!("mod({size}, 3)"),
         };
         if self.scope.sizes.iter().all(|size| size != name) || self.random.chance(40) {
@@ -367,17 +374,17 @@ impl Generator {
     /// Reallocates an array, explicitly or by assignment, and possibly under a condition.
     fn allocation(&mut self, depth: usize) {
         let allocatable: Vec<usize> =
-            (0..self.scope.arrays.len()).filter(|&at| self.scope.arrays[at].is_allocatable).collect();
+            (0..self.scope.arrays.len()).filter(|&index| self.scope.arrays[index].is_allocatable).collect();
         if allocatable.is_empty() {
             return self.whole();
         }
-        let at = *self.random.pick(&allocatable);
-        let array = self.scope.arrays[at].clone();
+        let index = *self.random.pick(&allocatable);
+        let array = self.scope.arrays[index].clone();
         if array.element == Element::Real && self.random.chance(40) {
-            let other = self.random.pick(&self.scope.whole(array.rank())).clone();
-            let text = format!("{} = {} + 1.0", array.name, other.name);
-            self.program.statement(text, Watch::operands(vec![other.has_elements()]));
-            self.scope.arrays[at].bounds = by_inquiry(&array);
+            let source = self.random.pick(&self.scope.whole(array.rank())).clone();
+            let text = format!("{} = {} + 1.0", array.name, source.name);
+            self.program.statement(text, Watch::operands(vec![source.has_elements()]));
+            self.scope.arrays[index].bounds = by_inquiry(&array);
             return;
         }
         let bounds: Vec<Bounds> = (0..array.rank()).map(|_| self.bounds()).collect();
@@ -400,7 +407,7 @@ impl Generator {
             self.program.close("end if");
         }
         // After a branch, the variables in the bounds may have other values.
-        self.scope.arrays[at].bounds = if depth > 0 || is_branch { by_inquiry(&array) } else { bounds };
+        self.scope.arrays[index].bounds = if depth > 0 || is_branch { by_inquiry(&array) } else { bounds };
     }
 }
 
@@ -408,6 +415,6 @@ impl Generator {
 fn by_inquiry(array: &Array) -> Vec<Bounds> {
     let name = &array.name;
     (1..=array.rank())
-        .map(|at| Bounds::new(&format!("lbound({name}, {at})"), &format!("ubound({name}, {at})")))
+        .map(|dimension| Bounds::new(&format!("lbound({name}, {dimension})"), &format!("ubound({name}, {dimension})")))
         .collect()
 }

@@ -39,35 +39,39 @@ pub fn judge(
     runs: &[([i64; 4], Run)],
     figures: &mut Figures,
 ) -> Vec<String> {
-    let mut wrong = BTreeSet::new();
+    let mut mismatches = BTreeSet::new();
     figures.programs += 1;
     for (sizes, run) in runs {
         figures.runs += 1;
         figures.aborted_runs += usize::from(run.aborted.is_some());
-        wrong.extend(disagreements(verdicts, joined, run).into_iter().map(|what| format!("{what} with {sizes:?}")));
+        mismatches.extend(
+            disagreements(verdicts, joined, run)
+                .into_iter()
+                .map(|disagreement| format!("{disagreement} with {sizes:?}")),
+        );
     }
     for (line, verdict) in &verdicts.of {
         let count = figures.of.entry(verdict.word).or_default();
         count.statements += 1;
         count.reached += usize::from(runs.iter().any(|(_, run)| run.seen.contains(line)));
-        let is_aborted = |run: &Run| run.aborted.as_ref().is_some_and(|(at, _)| at == line);
+        let is_aborted = |run: &Run| run.aborted.as_ref().is_some_and(|(abort_line, _)| abort_line == line);
         count.aborted += usize::from(runs.iter().any(|(_, run)| is_aborted(run)));
     }
-    wrong.into_iter().collect()
+    mismatches.into_iter().collect()
 }
 
 fn disagreements(verdicts: &Verdicts, joined: &BTreeSet<usize>, run: &Run) -> Vec<String> {
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     for (line, verdict) in &verdicts.of {
         match verdict.word {
             Word::Fails | Word::Contradicts | Word::OnlyIf if run.finished.contains(line) => {
                 let has_condition = verdicts.counting.get(line).is_some_and(|counting| counting.condition.is_some());
-                let is_told = verdict.word != Word::OnlyIf || has_condition;
-                if is_told {
-                    wrong.push(format!("line {line}: {:?}, but it does not fail", verdict.word));
+                let is_testable = verdict.word != Word::OnlyIf || has_condition;
+                if is_testable {
+                    mismatches.push(format!("line {line}: {:?}, but it does not fail", verdict.word));
                 }
             }
-            Word::Unreachable if run.seen.contains(line) => wrong.push(format!("line {line}: reached")),
+            Word::Unreachable if run.seen.contains(line) => mismatches.push(format!("line {line}: reached")),
             Word::Fails
             | Word::Contradicts
             | Word::OnlyIf
@@ -77,27 +81,30 @@ fn disagreements(verdicts: &Verdicts, joined: &BTreeSet<usize>, run: &Run) -> Ve
             | Word::Undecided => {}
         }
     }
-    if let Some((line, said)) = &run.aborted {
+    if let Some((line, message)) = &run.aborted {
         let lines = *line..=line + usize::from(joined.contains(line));
         let obligations: Vec<&Obligation> =
             lines.filter_map(|line| verdicts.of.get(&line)).flat_map(|verdict| &verdict.obligations).collect();
         let word = verdicts.of.get(line).map(|verdict| verdict.word);
         if !obligations.iter().any(|obligation| obligation.is_open) {
-            wrong.push(format!("line {line}: {word:?}, but it fails: {said}"));
-        } else if let Some((dimension, array)) = subscript(said) {
-            let own = [format!("subscript {dimension} of '{array}("), format!("subscript {dimension} of '{array}'")];
-            let mut of_it = obligations.iter().filter(|one| own.iter().any(|own| one.text.contains(own)));
-            if !of_it.any(|obligation| obligation.is_open) {
-                wrong.push(format!("line {line}: that subscript holds, but it fails: {said}"));
+            mismatches.push(format!("line {line}: {word:?}, but it fails: {message}"));
+        } else if let Some((dimension, array)) = subscript(message) {
+            let patterns =
+                [format!("subscript {dimension} of '{array}("), format!("subscript {dimension} of '{array}'")];
+            let mut subscript_obligations = obligations
+                .iter()
+                .filter(|obligation| patterns.iter().any(|pattern| obligation.text.contains(pattern)));
+            if !subscript_obligations.any(|obligation| obligation.is_open) {
+                mismatches.push(format!("line {line}: that subscript holds, but it fails: {message}"));
             }
         }
     }
-    wrong
+    mismatches
 }
 
 /// Extracts the dimension and the array from gfortran's out-of-bounds message.
-fn subscript(said: &str) -> Option<(&str, &str)> {
-    let (_, rest) = said.split_once("of dimension ")?;
+fn subscript(message: &str) -> Option<(&str, &str)> {
+    let (_, rest) = message.split_once("of dimension ")?;
     let (dimension, rest) = rest.split_once(" of array '")?;
     let (array, _) = rest.split_once('\'')?;
     // For an array with a descriptor, gfortran prints the name of the descriptor.

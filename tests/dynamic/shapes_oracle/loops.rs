@@ -12,9 +12,9 @@ impl Generator {
             return self.at_once(&target);
         }
         let mut subscripts = Vec::new();
-        for at in 0..target.rank() {
+        for dimension in 0..target.rank() {
             let Some(counter) = self.scope.counter() else { break };
-            let bounds = self.run_over(&target, at);
+            let bounds = self.run_over(&target, dimension);
             self.open_loop(counter, &bounds);
             self.scope.counting.push((counter.to_owned(), bounds));
             subscripts.push(counter.to_owned());
@@ -48,11 +48,11 @@ impl Generator {
     }
 
     /// Chooses the bounds of a loop over a dimension, usually those of the dimension.
-    fn run_over(&mut self, array: &Array, at: usize) -> Bounds {
-        let at = if self.slips(15) { self.random.below(array.rank() as u64) as usize } else { at };
-        let Bounds { lower, upper } = array.bounds[at].clone();
+    fn run_over(&mut self, array: &Array, dimension: usize) -> Bounds {
+        let dimension = if self.slips(15) { self.random.below(array.rank() as u64) as usize } else { dimension };
+        let Bounds { lower, upper } = array.bounds[dimension].clone();
         let upper = upper.unwrap_or_else(|| self.size());
-        let slip = |bound: String, choice: u64| match choice {
+        let perturb = |bound: String, choice: u64| match choice {
             0 => format!("{bound}+1"),
             1 => format!("{bound}-1"),
             _ => bound,
@@ -60,7 +60,7 @@ impl Generator {
         let (first, second) = (self.slips(25), self.slips(25));
         let (first, second) =
             (if first { self.random.below(2) } else { 2 }, if second { self.random.below(2) } else { 2 });
-        Bounds { lower: slip(lower, first), upper: Some(slip(upper, second)) }
+        Bounds { lower: perturb(lower, first), upper: Some(perturb(upper, second)) }
     }
 
     fn open_loop(&mut self, counter: &str, bounds: &Bounds) {
@@ -98,8 +98,8 @@ impl Generator {
                 self.program.statement(assignment, Watch::default());
                 if self.random.chance(40) {
                     self.program.middle("else");
-                    let other = format!("{reference} = {reference}");
-                    self.program.statement(other, Watch::default());
+                    let else_assignment = format!("{reference} = {reference}");
+                    self.program.statement(else_assignment, Watch::default());
                 }
                 self.program.close("end if");
             }
@@ -117,9 +117,9 @@ impl Generator {
             5 => {
                 let subscript = self.subscript(None);
                 self.program.statement(format!("s1 = {subscript}"), Watch::default());
-                let mut others = subscripts.to_vec();
-                others[0] = "s1".into();
-                let text = format!("{}({}) = {}", target.name, others.join(","), self.zero(target));
+                let mut new_subscripts = subscripts.to_vec();
+                new_subscripts[0] = "s1".into();
+                let text = format!("{}({}) = {}", target.name, new_subscripts.join(","), self.zero(target));
                 self.program.statement(text, Watch::default());
                 // `s1` is undefined if the loop does not run.
                 self.scope.sizes.retain(|size| size != "s1");
@@ -157,9 +157,9 @@ impl Generator {
         }
     }
 
-    /// Generates a real expression with at most `most` array elements.
-    fn real_value(&mut self, most: u64) -> String {
-        let parts: Vec<String> = (0..=self.random.below(most)).map(|_| self.real_operand()).collect();
+    /// Generates a real expression with at most `max_elements` array elements.
+    fn real_value(&mut self, max_elements: u64) -> String {
+        let parts: Vec<String> = (0..=self.random.below(max_elements)).map(|_| self.real_operand()).collect();
         parts.join(" + ")
     }
 
@@ -177,16 +177,24 @@ impl Generator {
     /// Generates a subscript, usually a loop variable that runs over the same bounds.
     fn subscript(&mut self, bounds: Option<&Bounds>) -> String {
         let counting = self.scope.counting.clone();
-        let same = |one: &Bounds| bounds.is_some_and(|bounds| bounds.upper == one.upper);
-        let fitting: Vec<String> = counting.iter().filter(|(_, one)| same(one)).map(|(name, _)| name.clone()).collect();
+        let has_same_upper = |loop_bounds: &Bounds| bounds.is_some_and(|bounds| bounds.upper == loop_bounds.upper);
+        let matching_counters: Vec<String> = counting
+            .iter()
+            .filter(|(_, loop_bounds)| has_same_upper(loop_bounds))
+            .map(|(name, _)| name.clone())
+            .collect();
         let edge = bounds.map_or("1".to_owned(), |bounds| match (&bounds.upper, self.random.chance(50)) {
             (Some(upper), true) => upper.clone(),
             _ => bounds.lower.clone(),
         });
-        if fitting.is_empty() && (counting.is_empty() || !self.slips(40)) {
+        if matching_counters.is_empty() && (counting.is_empty() || !self.slips(40)) {
             return edge;
         }
-        let from = if fitting.is_empty() { counting.into_iter().map(|(name, _)| name).collect() } else { fitting };
+        let from = if matching_counters.is_empty() {
+            counting.into_iter().map(|(name, _)| name).collect()
+        } else {
+            matching_counters
+        };
         let counter = self.random.pick(&from).clone();
         let (lower, upper) = match bounds {
             Some(Bounds { lower, upper: Some(upper) }) => (lower.clone(), upper.clone()),
@@ -213,8 +221,8 @@ impl Generator {
 
     /// Generates an element of an integer array with unknown values.
     fn integer_element(&mut self, counter: &str) -> Option<String> {
-        let fits = |array: &&Array| array.element == Element::Integer && array.rank() == 1;
-        let array = self.scope.arrays.iter().find(fits)?;
+        let is_integer_vector = |array: &&Array| array.element == Element::Integer && array.rank() == 1;
+        let array = self.scope.arrays.iter().find(is_integer_vector)?;
         Some(format!("{}({counter})", array.name))
     }
 

@@ -59,14 +59,16 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
         .collect();
     let directory = tempfile::tempdir().expect("a directory for some files");
     let compiled = loop {
-        let texts: Vec<(String, String)> =
-            subjects.iter().map(|(name, program, of)| (name.clone(), program.probed(&of.counting))).collect();
+        let texts: Vec<(String, String)> = subjects
+            .iter()
+            .map(|(name, program, verdicts)| (name.clone(), program.probed(&verdicts.counting)))
+            .collect();
         match Compiled::new(&texts, directory.path()) {
             Ok(compiled) => break compiled,
-            Err((refused, said)) => {
-                assert!(!refused.is_empty(), "{said}");
+            Err((refused, errors)) => {
+                assert!(!refused.is_empty(), "{errors}");
                 if std::env::var_os("CAMFORT_SHOW").is_some() {
-                    println!("{said}");
+                    println!("{errors}");
                 }
                 figures.refused += refused.len();
                 subjects.retain(|(name, ..)| !refused.contains(name));
@@ -76,16 +78,16 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
     for ((name, program, verdicts), number) in subjects.iter().zip(1..) {
         let runs: Vec<([i64; 4], Run)> =
             SIZES.into_iter().filter_map(|sizes| Some((sizes, compiled.run(number, sizes)?))).collect();
-        let wrong = judge(verdicts, &program.joined(), &runs, figures);
+        let disagreements = judge(verdicts, &program.joined(), &runs, figures);
         for (line, sizes) in &verdicts.examples {
             let Some(run) = compiled.run(number, *sizes) else { continue };
             if run.seen.contains(line) {
                 figures.examples.0 += 1;
-                figures.examples.1 += usize::from(run.aborted.is_some_and(|(at, _)| at == *line));
+                figures.examples.1 += usize::from(run.aborted.is_some_and(|(abort_line, _)| abort_line == *line));
             }
         }
-        if !wrong.is_empty() {
-            let mut text = format!("{name}:\n{}\n{}", wrong.join("\n"), verdicts.told.join("\n"));
+        if !disagreements.is_empty() {
+            let mut text = format!("{name}:\n{}\n{}", disagreements.join("\n"), verdicts.told.join("\n"));
             if std::env::var_os("CAMFORT_SHOW").is_some() {
                 for (line, number) in program.text().lines().zip(1..) {
                     text += &format!("\n{number:4} {line}");
@@ -97,10 +99,10 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
 }
 
 fn print(figures: &Figures) {
-    let Figures { programs, refused, runs, aborted_runs, of, examples, .. } = figures;
+    let Figures { programs, refused, runs, aborted_runs, of: counts_by_verdict, examples, .. } = figures;
     println!("{programs} programs, {refused} refused; {runs} runs, {aborted_runs} of them aborted");
     println!("| verdict | statements | reached | aborted there |\n|---|---|---|---|");
-    for (word, count) in of {
+    for (word, count) in counts_by_verdict {
         println!("| {word:?} | {} | {} | {} |", count.statements, count.reached, count.aborted);
     }
     println!("{} examples of what may fail lead there, {} fail", examples.0, examples.1);

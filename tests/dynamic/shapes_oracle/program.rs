@@ -142,12 +142,12 @@ impl Program {
 
     /// Returns the source for execution.
     pub fn probed(&self, counting: &BTreeMap<usize, Counting>) -> String {
-        let none = Counting::default();
-        let of_line = |number: usize| counting.get(&number).unwrap_or(&none);
+        let no_counting = Counting::default();
+        let counting_at = |number: usize| counting.get(&number).unwrap_or(&no_counting);
         let mut out = String::new();
         for (line, number) in self.lines.iter().zip(1..) {
-            let probes = |watch: &Watch| probes(watch, number, [of_line(number), of_line(number + 1)]);
-            let after = of_line(number).lines.iter().fold(String::new(), |mut after, line| {
+            let probes = |watch: &Watch| probes(watch, number, [counting_at(number), counting_at(number + 1)]);
+            let after = counting_at(number).lines.iter().fold(String::new(), |mut after, line| {
                 let _ = write!(after, "; call oracle_called({number}, {line})");
                 after
             });
@@ -168,18 +168,18 @@ impl Program {
 }
 
 /// Returns the probes for a statement. The two `Counting` values are for its line and the next line.
-fn probes(watch: &Watch, number: usize, [counting, of_next]: [&Counting; 2]) -> String {
-    let all = |conditions: &mut dyn Iterator<Item = &String>| {
-        let parts: Vec<String> = conditions.map(|one| format!("({one})")).collect();
+fn probes(watch: &Watch, number: usize, [counting, next_counting]: [&Counting; 2]) -> String {
+    let conjunction = |conditions: &mut dyn Iterator<Item = &String>| {
+        let parts: Vec<String> = conditions.map(|condition| format!("({condition})")).collect();
         if parts.is_empty() { ".true.".to_owned() } else { parts.join(" .and. ") }
     };
-    let counts = all(&mut watch.operands.iter().chain(&counting.condition));
-    let called = counting.lines.len();
-    let mut parts = vec![format!("call oracle_reach({number}, {counts}, {called})")];
+    let counts = conjunction(&mut watch.operands.iter().chain(&counting.condition));
+    let call_count = counting.lines.len();
+    let mut parts = vec![format!("call oracle_reach({number}, {counts}, {call_count})")];
     if let Some(condition) = &watch.next {
-        let counts = all(&mut [condition].into_iter().chain(&watch.operands).chain(&of_next.condition));
+        let counts = conjunction(&mut [condition].into_iter().chain(&watch.operands).chain(&next_counting.condition));
         parts.push(format!("call oracle_reach({}, {counts}, 0)", number + 1));
-        parts.push(format!("call oracle_reach({number}, {counts}, {called})"));
+        parts.push(format!("call oracle_reach({number}, {counts}, {call_count})"));
     }
     parts.extend(watch.canaries.iter().map(|canary| format!("if (.not. ({canary})) call oracle_broken()")));
     parts.join("; ")

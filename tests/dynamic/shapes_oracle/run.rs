@@ -35,9 +35,9 @@ impl Compiled {
             let _ = write!(source, "# 1 \"{name}.f90\"\n{text}");
         }
         source.push_str(&main_program(texts));
-        compiled_with_checks(&source, directory).map(|executable| Compiled { executable }).map_err(|said| {
-            let refused = texts.iter().filter(|(name, _)| said.contains(&format!("{name}.f90:")));
-            (refused.map(|(name, _)| name.clone()).collect(), said)
+        compiled_with_checks(&source, directory).map(|executable| Compiled { executable }).map_err(|errors| {
+            let refused = texts.iter().filter(|(name, _)| errors.contains(&format!("{name}.f90:")));
+            (refused.map(|(name, _)| name.clone()).collect(), errors)
         })
     }
 
@@ -46,11 +46,11 @@ impl Compiled {
         let mut command = Command::new(&self.executable);
         command.arg(number.to_string()).args(sizes.map(|size| size.to_string()));
         let output = command.output().expect("it can be run");
-        let said = String::from_utf8_lossy(&output.stderr);
+        let error_output = String::from_utf8_lossy(&output.stderr);
         let mut run = Run::default();
         let number_of = |text: &str| text.parse::<usize>().ok();
         let (mut current, mut line, mut error) = (None, None, None);
-        for text in said.lines() {
+        for text in error_output.lines() {
             if let Some(text) = text.strip_prefix("seen ") {
                 run.seen.extend(number_of(text));
             } else if let Some(text) = text.strip_prefix("finished ") {
@@ -70,8 +70,8 @@ impl Compiled {
         let current = current?;
         // Ignore two kinds of message. Two empty arrays conform whatever their bounds are, and allocation status is not
         // a question of shape.
-        let of_no_matter = ["instead of -", "is not allocated", "DEALLOCATE unallocated"];
-        if error.as_ref().is_some_and(|error| of_no_matter.iter().any(|text| error.contains(text))) {
+        let ignored_messages = ["instead of -", "is not allocated", "DEALLOCATE unallocated"];
+        if error.as_ref().is_some_and(|error| ignored_messages.iter().any(|text| error.contains(text))) {
             return None;
         }
         run.aborted = error.map(|error| (line.unwrap_or(current), error));

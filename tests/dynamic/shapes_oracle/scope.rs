@@ -77,8 +77,8 @@ impl Scope {
 
     /// Returns the real arrays of one rank that can be used as a whole.
     pub fn whole(&self, rank: usize) -> Vec<Array> {
-        let fits = |array: &&Array| array.element == Element::Real && array.rank() == rank && array.is_whole();
-        self.arrays.iter().filter(fits).cloned().collect()
+        let is_suitable = |array: &&Array| array.element == Element::Real && array.rank() == rank && array.is_whole();
+        self.arrays.iter().filter(is_suitable).cloned().collect()
     }
 
     /// Picks a real array of the same rank that can be used as a whole. It has the same declared bounds, unless any
@@ -86,7 +86,7 @@ impl Scope {
     pub fn like(&self, random: &mut Random, array: &Array, may_be_any: bool) -> Array {
         let mut from = self.whole(array.rank());
         if !may_be_any {
-            from.retain(|one| one.extents() == array.extents());
+            from.retain(|candidate| candidate.extents() == array.extents());
         }
         if from.is_empty() { array.clone() } else { random.pick(&from).clone() }
     }

@@ -57,7 +57,9 @@ impl Verdict {
         let is_certain = matches!(self.word, Word::Fails | Word::Contradicts | Word::OnlyIf);
         let numbered = self.obligations.iter().enumerate().filter(move |_| is_certain);
         let is_guilty = |number: usize| self.failing.is_none_or(|failing| failing == number);
-        numbered.filter(move |(number, one)| one.is_open && is_guilty(*number)).map(|(_, obligation)| obligation)
+        numbered
+            .filter(move |(number, obligation)| obligation.is_open && is_guilty(*number))
+            .map(|(_, obligation)| obligation)
     }
 }
 
@@ -91,25 +93,25 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     };
     let session = Session::<Shapes>::new(&project, options.clone());
     let dump = session.ask(|shapes, context| shapes.dump(&view, &context.summaries, DecisionProcedure::Z3));
-    let mut found = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
-    for (line, verdict) in &found.of {
+    let mut results = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
+    for (line, verdict) in &results.of {
         let lines = verdict.guilty().filter_map(|obligation| obligation.of_procedure()).collect();
-        found.counting.insert(*line, Counting { condition: None, lines });
+        results.counting.insert(*line, Counting { condition: None, lines });
     }
     for finding in analyse::<Shapes>(&view, options).findings {
         let line = finding.location.start.line as usize;
-        found.told.push(format!("{line} {}: {}", finding.rule.code, finding.message));
+        results.told.push(format!("{line} {}: {}", finding.rule.code, finding.message));
         if let Some(condition) = unequal(&finding.message).or_else(|| finding.remarks().find_map(unequal)) {
-            found.counting.entry(line).or_default().condition = Some(condition);
+            results.counting.entry(line).or_default().condition = Some(condition);
         }
-        found.examples.extend(example(&finding.message).map(|sizes| (line, sizes)));
+        results.examples.extend(example(&finding.message).map(|sizes| (line, sizes)));
     }
-    found
+    results
 }
 
 /// Parses the output of `debug obligations`.
 fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
-    let mut found = BTreeMap::new();
+    let mut verdicts_by_line = BTreeMap::new();
     let mut line = 0;
     for text in dump.lines() {
         if let Some((number, verdict)) = text.strip_prefix("line ").and_then(|text| text.split_once(": ")) {
@@ -122,17 +124,17 @@ fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
                 Some("assumed") => Word::Assumed,
                 Some("unreachable") => Word::Unreachable,
                 Some("undecided") => Word::Undecided,
-                other => panic!("{other:?} is no verdict"),
+                unexpected => panic!("{unexpected:?} is no verdict"),
             };
             let failing = verdict.strip_prefix("fails (obligation ").and_then(|text| text.strip_suffix(')'));
             let failing = failing.and_then(|number| number.parse::<usize>().ok()).map(|number| number - 1);
-            found.insert(line, Verdict { word, failing, obligations: Vec::new() });
-        } else if let (Some(text), Some(of)) = (text.strip_prefix("  "), found.get_mut(&line)) {
+            verdicts_by_line.insert(line, Verdict { word, failing, obligations: Vec::new() });
+        } else if let (Some(text), Some(line_verdict)) = (text.strip_prefix("  "), verdicts_by_line.get_mut(&line)) {
             let is_open = text.ends_with("[open]");
-            of.obligations.push(Obligation { text: text.to_owned(), is_open });
+            line_verdict.obligations.push(Obligation { text: text.to_owned(), is_open });
         }
     }
-    found
+    verdicts_by_line
 }
 
 /// Returns the negation of the equality in a message.
@@ -140,14 +142,20 @@ fn unequal(message: &str) -> Option<String> {
     let (_, rest) = message.split_once("correct only if the extent")?;
     let (_, rest) = rest.split_once('\'')?;
     let (array, rest) = rest.split_once('\'')?;
-    let numbers: Vec<&str> =
-        rest.split(':').next()?.split(|one: char| !one.is_ascii_digit()).filter(|number| !number.is_empty()).collect();
+    let numbers: Vec<&str> = rest
+        .split(':')
+        .next()?
+        .split(|character: char| !character.is_ascii_digit())
+        .filter(|number| !number.is_empty())
+        .collect();
     match numbers.as_slice() {
-        [one, other] if rest.contains("are equal") => Some(format!("size({array}, {one}) /= size({array}, {other})")),
-        [one, other, slack] if rest.contains("differ by at most") => {
-            Some(format!("abs(size({array}, {one}) - size({array}, {other})) > {slack}"))
+        [first, second] if rest.contains("are equal") => {
+            Some(format!("size({array}, {first}) /= size({array}, {second})"))
         }
-        [one, _] => Some(format!("size({array}, {one}) /= 1")),
+        [first, second, slack] if rest.contains("differ by at most") => {
+            Some(format!("abs(size({array}, {first}) - size({array}, {second})) > {slack}"))
+        }
+        [dimension, _] => Some(format!("size({array}, {dimension}) /= 1")),
         _ => None,
     }
 }
@@ -158,8 +166,8 @@ fn example(message: &str) -> Option<[i64; 4]> {
     let mut sizes = [3, 3, 3, 1];
     for value in values.split(", ") {
         let (name, number) = value.split_once(" = ")?;
-        let at = ["n", "m", "k", "t"].into_iter().position(|one| one == name)?;
-        sizes[at] = number.parse().ok()?;
+        let position = ["n", "m", "k", "t"].into_iter().position(|argument| argument == name)?;
+        sizes[position] = number.parse().ok()?;
     }
     Some(sizes)
 }

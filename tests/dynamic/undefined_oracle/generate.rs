@@ -68,8 +68,8 @@ pub struct RandomProgram {
 impl RandomProgram {
     pub fn new(seed: u64) -> Self {
         let (name, random) = (format!("case{seed}"), Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
-        let (statements, counters, touched) = (Vec::new(), Vec::new(), Vec::new());
-        let mut program = RandomProgram { name, statements, random, counters, touched, labels: 0 };
+        let (statements, counters, defined_variables) = (Vec::new(), Vec::new(), Vec::new());
+        let mut program = RandomProgram { name, statements, random, counters, touched: defined_variables, labels: 0 };
         for _ in 0..program.random.between(3, 7) {
             program.statement(0);
         }
@@ -201,13 +201,14 @@ impl RandomProgram {
 
     /// Returns a subscript for a dimension of some size, if possible with the counter of a loop over that size.
     fn subscript(&mut self, size: &str, is_read: bool) -> String {
-        let fitting: Vec<&str> = self.counters.iter().copied().filter(|&one| (one == "j") == (size == "m")).collect();
-        if fitting.is_empty() || self.random.chance(10) {
+        let matching_counters: Vec<&str> =
+            self.counters.iter().copied().filter(|&counter| (counter == "j") == (size == "m")).collect();
+        if matching_counters.is_empty() || self.random.chance(10) {
             let is_upper = self.random.chance(50);
             return self.bound(size, is_upper);
         }
         let offset = if is_read || self.random.chance(20) { self.random.between(-1, 1) } else { 0 };
-        format!("{}{offset:+}", self.random.pick(&fitting))
+        format!("{}{offset:+}", self.random.pick(&matching_counters))
     }
 
     fn element(&mut self, variable: &str, is_read: bool) -> String {

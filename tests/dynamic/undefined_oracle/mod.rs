@@ -58,7 +58,8 @@ pub fn undefined_values_stop_random_programs() {
 
 fn try_batch(seeds: Range<u64>, figures: &mut Figures) {
     let programs: Vec<RandomProgram> = seeds.map(RandomProgram::new).collect();
-    let files: Vec<(String, String)> = programs.iter().map(|one| (format!("{}.f90", one.name), one.text())).collect();
+    let files: Vec<(String, String)> =
+        programs.iter().map(|program| (format!("{}.f90", program.name), program.text())).collect();
     let folder = Folder::with(&files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect::<Vec<_>>());
     let report = folder.run(&["lint", "--select", "U", "--format", "json", "."]).output;
     let report: serde_json::Value = serde_json::from_str(&report).unwrap();
@@ -67,8 +68,8 @@ fn try_batch(seeds: Range<u64>, figures: &mut Figures) {
         let traces = INPUTS.map(|input| run(&folder, &program.name, input));
         let stops: BTreeSet<u64> = traces.iter().filter_map(|trace| trace.stopped).collect();
         let mut reported = BTreeSet::new();
-        let is_own = |finding: &&serde_json::Value| finding["path"].as_str().unwrap().ends_with(file);
-        for finding in report["findings"].as_array().unwrap().iter().filter(is_own) {
+        let is_in_file = |finding: &&serde_json::Value| finding["path"].as_str().unwrap().ends_with(file);
+        for finding in report["findings"].as_array().unwrap().iter().filter(is_in_file) {
             let (code, line) = (finding["code"].as_str().unwrap(), finding["span"]["start"]["line"].as_u64().unwrap());
             reported.insert(line);
             if finding["severity"] == "note" {

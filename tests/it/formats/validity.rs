@@ -23,11 +23,13 @@ fn nasty() -> Vec<Case> {
 /// Validates a document in a format, and returns its faults.
 fn errors(format: Format, text: &str) -> Vec<String> {
     match format {
-        Format::Full => lines_that(text, |line| line.contains(|c: char| c.is_control())),
-        Format::Concise => lines_that(text, |line| line.contains(|c: char| c.is_control()) || !line.contains(": ")),
+        Format::Full => lines_that(text, |line| line.contains(|character: char| character.is_control())),
+        Format::Concise => {
+            lines_that(text, |line| line.contains(|character: char| character.is_control()) || !line.contains(": "))
+        }
         Format::Github => lines_that(text, |line| {
             let kinds = ["::error ", "::warning ", "::notice "];
-            !kinds.iter().any(|kind| line.starts_with(kind)) || line.contains(|c: char| c.is_control())
+            !kinds.iter().any(|kind| line.starts_with(kind)) || line.contains(|character: char| character.is_control())
         }),
         Format::Json => schema_errors("docs/schemas/check.schema.json", text),
         Format::Jsonl => lines_that(text, |line| serde_json::from_str::<Value>(line).is_err()),
@@ -59,9 +61,10 @@ fn html_errors(text: &str) -> Vec<String> {
 /// Validates a JUnit report. The parser of `quick_junit` alone would accept characters that XML forbids.
 fn junit_errors(text: &str) -> Vec<String> {
     let parsed = quick_junit::Report::deserialize_from_str(text).err().map(|error| error.to_string());
-    let foreign =
-        text.find(|c: char| (c.is_ascii_control() && !"\t\r\n".contains(c)) || "\u{fffe}\u{ffff}".contains(c));
-    parsed.into_iter().chain(foreign.map(|at| format!("no character of XML at {at}"))).collect()
+    let foreign = text.find(|character: char| {
+        (character.is_ascii_control() && !"\t\r\n".contains(character)) || "\u{fffe}\u{ffff}".contains(character)
+    });
+    parsed.into_iter().chain(foreign.map(|offset| format!("no character of XML at {offset}"))).collect()
 }
 
 fn lines_that(text: &str, are_wrong: impl Fn(&str) -> bool) -> Vec<String> {
@@ -87,7 +90,7 @@ fn schema_errors(schema: &str, text: &str) -> Vec<String> {
 fn gitlab_errors(text: &str) -> Vec<String> {
     let issues: Vec<Value> = serde_json::from_str(text).unwrap();
     let mut fingerprints = Vec::new();
-    let mut wrong = Vec::new();
+    let mut invalid_issues = Vec::new();
     for issue in &issues {
         let is_text = |value: &Value| value.as_str().is_some_and(|text| !text.is_empty());
         let severities = ["info", "minor", "major", "critical", "blocker"];
@@ -98,11 +101,11 @@ fn gitlab_errors(text: &str) -> Vec<String> {
             && issue["location"]["lines"]["begin"].as_u64() > Some(0)
             && severities.contains(&issue["severity"].as_str().unwrap_or_default());
         if !right || fingerprints.contains(&&issue["fingerprint"]) {
-            wrong.push(issue.to_string());
+            invalid_issues.push(issue.to_string());
         }
         fingerprints.push(&issue["fingerprint"]);
     }
-    wrong
+    invalid_issues
 }
 
 #[test]
@@ -117,17 +120,17 @@ fn every_document_is_valid() {
 
 #[test]
 fn the_validators_reject_invalid_documents() {
-    let of = |format| document(format, Severity::Note, &ordinary());
+    let document_in = |format| document(format, Severity::Note, &ordinary());
     let broken = [
         (Format::Concise, "a line\n".to_owned()),
-        (Format::Github, of(Format::Github).replace("::error ", "::fatal ")),
-        (Format::Json, of(Format::Json).replace("\"message\"", "\"text\"")),
-        (Format::Jsonl, of(Format::Jsonl).replace('}', "")),
-        (Format::Sarif, of(Format::Sarif).replace("\"startLine\":6", "\"startLine\":0")),
-        (Format::Sarif, of(Format::Sarif).replace("src/step%201.f90", "src/step 1.f90")),
-        (Format::Gitlab, of(Format::Gitlab).replace("\"major\"", "\"grave\"")),
-        (Format::Junit, of(Format::Junit).replace("</testsuite>", "")),
-        (Format::Html, of(Format::Html).replace("</pre>", "<img>")),
+        (Format::Github, document_in(Format::Github).replace("::error ", "::fatal ")),
+        (Format::Json, document_in(Format::Json).replace("\"message\"", "\"text\"")),
+        (Format::Jsonl, document_in(Format::Jsonl).replace('}', "")),
+        (Format::Sarif, document_in(Format::Sarif).replace("\"startLine\":6", "\"startLine\":0")),
+        (Format::Sarif, document_in(Format::Sarif).replace("src/step%201.f90", "src/step 1.f90")),
+        (Format::Gitlab, document_in(Format::Gitlab).replace("\"major\"", "\"grave\"")),
+        (Format::Junit, document_in(Format::Junit).replace("</testsuite>", "")),
+        (Format::Html, document_in(Format::Html).replace("</pre>", "<img>")),
     ];
     for (format, text) in broken {
         assert!(!errors(format, &text).is_empty(), "{format:?}:\n{text}");
@@ -140,8 +143,8 @@ fn the_output_of_check_is_valid() {
     for (format, name) in
         ALL.into_iter().zip(["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"])
     {
-        let ran = folder.run(&["check", "-q", "--format", name, "."]);
-        assert_eq!((ran.status, ran.notes.as_str()), (1, ""), "{name}");
-        assert_eq!(errors(format, &ran.output), [""; 0], "{name}:\n{}", ran.output);
+        let result = folder.run(&["check", "-q", "--format", name, "."]);
+        assert_eq!((result.status, result.notes.as_str()), (1, ""), "{name}");
+        assert_eq!(errors(format, &result.output), [""; 0], "{name}:\n{}", result.output);
     }
 }

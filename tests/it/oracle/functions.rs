@@ -105,28 +105,28 @@ impl Maker<'_> {
             return None;
         }
         let count = self.random.between(1, reads.len() as i64) as usize;
-        let taken: Vec<Read> = reads[..count].to_vec();
-        if (0..VARIABLES.len()).all(|variable| !runs_over(&taken, variable)) {
+        let moved_reads: Vec<Read> = reads[..count].to_vec();
+        if (0..VARIABLES.len()).all(|variable| !runs_over(&moved_reads, variable)) {
             return None;
         }
         reads.drain(..count);
         if array.is_visible && self.random.chance(25) {
-            let text = self.statement_function(program, array, &taken);
+            let text = self.statement_function(program, array, &moved_reads);
             return Some(Taken { text, call: None, is_silent: false });
         }
-        let (home, dummy) = self.kind(array);
+        let (placement, dummy) = self.kind(array);
         let mut actual = array.name.clone();
-        let mut inside = taken;
+        let mut function_reads = moved_reads;
         let mut lower = array.lower.clone();
         if dummy == Dummy::Shape {
-            (actual, inside, lower) = self.section(array, inside);
+            (actual, function_reads, lower) = self.section(array, function_reads);
         }
         // Bounds of the dummy argument.
-        let own: Vec<i64> = match dummy {
+        let dummy_lower: Vec<i64> = match dummy {
             Dummy::Shape | Dummy::Explicit => lower.iter().map(|_| self.random.between(0, 2)).collect(),
             Dummy::Allocatable | Dummy::Host(_) => lower.clone(),
         };
-        let inside = rebased(inside, &lower, &own);
+        let function_reads = rebased(function_reads, &lower, &dummy_lower);
         // If a function cannot be analysed, its reads of host arrays are not reported.
         let is_silent = !matches!(dummy, Dummy::Host(_)) && self.random.chance(4);
         let depth = if is_silent { 0 } else { self.random.between(0, 2) as usize };
@@ -138,29 +138,38 @@ impl Maker<'_> {
         }
         let is_call = result != Result::Function;
         let is_recursive = is_silent;
-        let wanted = Wanted { home, dummy: &dummy, lower: own, reads: inside, depth, is_recursive, result };
-        let defined = self.define(program, wanted);
-        let text = self.reference(&defined, &actual, home, &|variable| VARIABLES[variable].to_string());
+        let request = Wanted {
+            home: placement,
+            dummy: &dummy,
+            lower: dummy_lower,
+            reads: function_reads,
+            depth,
+            is_recursive,
+            result,
+        };
+        let defined = self.define(program, request);
+        let text = self.reference(&defined, &actual, placement, &|variable| VARIABLES[variable].to_string());
         // External subroutines in other files are not analysed.
-        let is_silent = is_silent || is_call && home == Home::External;
+        let is_silent = is_silent || is_call && placement == Home::External;
         let call = is_call.then(|| format!("call {text}"));
         let text = if is_call { self.functions.results.last().cloned().unwrap_or_default() } else { text };
         Some(Taken { text, call, is_silent })
     }
 
     fn kind(&mut self, array: &Array) -> (Home, Dummy) {
-        let home = *self.random.pick(&[Home::Internal, Home::Internal, Home::Beside, Home::Elsewhere, Home::External]);
+        let placement =
+            *self.random.pick(&[Home::Internal, Home::Internal, Home::Beside, Home::Elsewhere, Home::External]);
         let dummy = match self.random.below(4) {
-            _ if home == Home::External => Dummy::Explicit,
+            _ if placement == Home::External => Dummy::Explicit,
             0 if array.is_allocatable => Dummy::Allocatable,
             1 if array.is_explicit => Dummy::Explicit,
-            2 if array.is_visible && home == Home::Internal => Dummy::Host(array.name.clone()),
+            2 if array.is_visible && placement == Home::Internal => Dummy::Host(array.name.clone()),
             _ => Dummy::Shape,
         };
-        match (home, &dummy) {
+        match (placement, &dummy) {
             // Without an interface no function is known to be pure.
             (Home::External, _) if !array.is_explicit || self.must_be_pure => (Home::Internal, Dummy::Shape),
-            _ => (home, dummy),
+            _ => (placement, dummy),
         }
     }
 
@@ -170,14 +179,17 @@ impl Maker<'_> {
         let rank = array.lower.len();
         let mut parts = Vec::new();
         let mut lower = Vec::new();
-        let mut kept = Vec::new();
+        let mut retained_dimensions = Vec::new();
         for dimension in 0..rank {
             let first = reads[0][dimension];
-            let is_last = kept.is_empty() && dimension + 1 == rank;
-            let others =
-                |read: &Read| (0..rank).any(|other| other != dimension && matches!(read[other], Index::Relative(..)));
-            let agrees = reads.iter().all(|read| read[dimension] == first && others(read));
-            if agrees && !is_last && self.random.chance(40) {
+            let is_last = retained_dimensions.is_empty() && dimension + 1 == rank;
+            let has_other_relative_index = |read: &Read| {
+                (0..rank).any(|other_dimension| {
+                    other_dimension != dimension && matches!(read[other_dimension], Index::Relative(..))
+                })
+            };
+            let is_uniform = reads.iter().all(|read| read[dimension] == first && has_other_relative_index(read));
+            if is_uniform && !is_last && self.random.chance(40) {
                 parts.push(match first {
                     Index::Relative(variable, offset) => format!("{}{offset:+}", VARIABLES[variable]),
                     Index::Absolute(value) => value.to_string(),
@@ -185,37 +197,41 @@ impl Maker<'_> {
                 });
                 continue;
             }
-            kept.push(dimension);
+            retained_dimensions.push(dimension);
             let start = array.lower[dimension] + if self.random.chance(30) { self.random.between(0, 3) } else { 0 };
             parts.push(if start == array.lower[dimension] { ":".into() } else { format!("{start}:") });
             lower.push(start);
         }
-        let reads = reads.into_iter().map(|read| kept.iter().map(|&dimension| read[dimension]).collect()).collect();
-        let is_whole = parts.iter().all(|part| part == ":");
-        let text = if is_whole { array.name.clone() } else { format!("{}({})", array.name, parts.join(",")) };
+        let reads = reads
+            .into_iter()
+            .map(|read| retained_dimensions.iter().map(|&dimension| read[dimension]).collect())
+            .collect();
+        let is_whole_array = parts.iter().all(|part| part == ":");
+        let text = if is_whole_array { array.name.clone() } else { format!("{}({})", array.name, parts.join(",")) };
         (text, reads, lower)
     }
 
-    fn statement_function(&mut self, program: &mut Program, array: &Array, taken: &[Read]) -> String {
-        let used: Vec<usize> = (0..VARIABLES.len()).filter(|&variable| runs_over(taken, variable)).collect();
-        let moved: Vec<i64> = VARIABLES.iter().map(|_| self.random.between(-1, 1)).collect();
-        let terms: Vec<String> = taken.iter().map(|read| element(&array.name, &inside(read, &moved))).collect();
-        let dummies: Vec<String> = used.iter().map(|variable| format!("x{variable}")).collect();
+    fn statement_function(&mut self, program: &mut Program, array: &Array, reads: &[Read]) -> String {
+        let used_variables: Vec<usize> = (0..VARIABLES.len()).filter(|&variable| runs_over(reads, variable)).collect();
+        let offsets: Vec<i64> = VARIABLES.iter().map(|_| self.random.between(-1, 1)).collect();
+        let terms: Vec<String> = reads.iter().map(|read| element(&array.name, &inside(read, &offsets))).collect();
+        let dummies: Vec<String> = used_variables.iter().map(|variable| format!("x{variable}")).collect();
         let name = self.name("s");
         program.statement_functions.push(format!("{name}({}) = {}", dummies.join(","), terms.join(" + ")));
         self.functions.names.push(name.clone());
-        let actual = |&variable: &usize| format!("{}{:+}", VARIABLES[variable], moved[variable]);
-        let mut text = format!("{name}({})", used.iter().map(actual).collect::<Vec<String>>().join(","));
+        let actual = |&variable: &usize| format!("{}{:+}", VARIABLES[variable], offsets[variable]);
+        let mut text = format!("{name}({})", used_variables.iter().map(actual).collect::<Vec<String>>().join(","));
         if self.random.chance(30) {
             // Add a second statement function that calls the first with its arguments in another order.
             let outer = self.name("s");
-            let mut order = used.clone();
+            let mut order = used_variables.clone();
             self.random.shuffle(&mut order);
             let names = order.iter().map(|variable| format!("x{variable}")).collect::<Vec<String>>().join(",");
-            let inner = used.iter().map(|variable| format!("x{variable}-1")).collect::<Vec<String>>().join(",");
+            let inner =
+                used_variables.iter().map(|variable| format!("x{variable}-1")).collect::<Vec<String>>().join(",");
             program.statement_functions.push(format!("{outer}({names}) = 2.0*{name}({inner})"));
             self.functions.names.push(outer.clone());
-            let actual = |&variable: &usize| format!("{}{:+}", VARIABLES[variable], moved[variable] + 1);
+            let actual = |&variable: &usize| format!("{}{:+}", VARIABLES[variable], offsets[variable] + 1);
             text = format!("{outer}({})", order.iter().map(actual).collect::<Vec<String>>().join(","));
         }
         text
@@ -227,51 +243,59 @@ impl Maker<'_> {
     }
 
     /// Generates a function that performs these reads, some of them through further functions.
-    fn define(&mut self, program: &mut Program, wanted: Wanted<'_>) -> Defined {
-        let Wanted { home, dummy, lower, mut reads, depth, is_recursive, result } = wanted;
+    fn define(&mut self, program: &mut Program, request: Wanted<'_>) -> Defined {
+        let Wanted { home: placement, dummy, lower, mut reads, depth, is_recursive, result } = request;
         let name = self.name("f");
         // A pure function may call only pure functions.
         let outer_must = self.must_be_pure;
-        self.must_be_pure |= (home != Home::External || depth == 0) && self.random.chance(40);
-        let used: Vec<usize> = (0..VARIABLES.len()).filter(|&variable| runs_over(&reads, variable)).collect();
-        let moved: Vec<i64> = VARIABLES.iter().map(|_| self.random.between(-1, 1)).collect();
-        let of = match dummy {
+        self.must_be_pure |= (placement != Home::External || depth == 0) && self.random.chance(40);
+        let used_variables: Vec<usize> = (0..VARIABLES.len()).filter(|&variable| runs_over(&reads, variable)).collect();
+        let offsets: Vec<i64> = VARIABLES.iter().map(|_| self.random.between(-1, 1)).collect();
+        let array_name = match dummy {
             Dummy::Host(array) => array.clone(),
             _ => "v".to_string(),
         };
         let mut terms = Vec::new();
         if depth > 0 && reads.iter().any(|read| read.iter().any(|index| matches!(index, Index::Relative(..)))) {
             let count = self.random.between(1, reads.len() as i64) as usize;
-            let passed: Vec<Read> = reads.drain(..count).map(|read| shifted(read, &moved)).collect();
-            let own: Vec<i64> = match dummy {
+            let delegated_reads: Vec<Read> = reads.drain(..count).map(|read| shifted(read, &offsets)).collect();
+            let inner_lower: Vec<i64> = match dummy {
                 Dummy::Shape | Dummy::Explicit => lower.iter().map(|_| self.random.between(0, 2)).collect(),
                 Dummy::Allocatable | Dummy::Host(_) => lower.to_vec(),
             };
-            let passed = rebased(passed, &lower, &own);
+            let delegated_reads = rebased(delegated_reads, &lower, &inner_lower);
             let (depth, result) = (depth - 1, Result::Function);
-            let inner = Wanted { home, dummy, lower: own, reads: passed, depth, is_recursive: false, result };
+            let inner = Wanted {
+                home: placement,
+                dummy,
+                lower: inner_lower,
+                reads: delegated_reads,
+                depth,
+                is_recursive: false,
+                result,
+            };
             let inner = self.define(program, inner);
-            terms.push(self.reference(&inner, "v", home, &|variable| format!("x{variable}")));
+            terms.push(self.reference(&inner, "v", placement, &|variable| format!("x{variable}")));
         }
-        terms.extend(reads.iter().map(|read| element(&of, &inside(read, &moved))));
+        terms.extend(reads.iter().map(|read| element(&array_name, &inside(read, &offsets))));
         let mut dummies: Vec<Option<(usize, i64)>> =
-            used.iter().map(|&variable| Some((variable, moved[variable]))).collect();
+            used_variables.iter().map(|&variable| Some((variable, offsets[variable]))).collect();
         if !matches!(dummy, Dummy::Host(_)) {
             dummies.push(None);
         }
         self.random.shuffle(&mut dummies);
-        let given = (result != Result::Function).then(|| {
-            let given = format!("r{}", self.functions.results.len() + 1);
-            self.functions.results.push(given.clone());
-            given
+        let result_variable = (result != Result::Function).then(|| {
+            let result_name = format!("r{}", self.functions.results.len() + 1);
+            self.functions.results.push(result_name.clone());
+            result_name
         });
-        let defined = Defined { name, dummies, result: given };
+        let defined = Defined { name, dummies, result: result_variable };
         if is_recursive {
-            terms.push(self.reference(&defined, "v", home, &|variable| format!("x{variable}")));
+            terms.push(self.reference(&defined, "v", placement, &|variable| format!("x{variable}")));
         }
         let text = self.text(&defined, dummy, &lower, &terms, is_recursive, &result);
         self.must_be_pure = outer_must;
-        match home {
+        match placement {
             Home::Internal => program.contained.extend(text),
             Home::Beside => self.functions.beside.extend(text),
             // The innermost function goes into its own file.
@@ -300,19 +324,21 @@ impl Maker<'_> {
         let recursive = if is_recursive { "recursive " } else { "" };
         let scalars: Vec<String> =
             defined.dummies.iter().flatten().map(|(variable, _)| format!("x{variable}")).collect();
-        let all: Vec<String> = defined
+        let dummy_names: Vec<String> = defined
             .dummies
             .iter()
             .map(|dummy| dummy.map_or("v".to_string(), |(variable, _)| format!("x{variable}")))
             .collect();
-        let (kind, of_result) = match result {
+        let (kind, result_attribute) = match result {
             Result::Function => ("function", ""),
             Result::Argument(attribute) => ("subroutine", *attribute),
         };
         let opening = format!("{recursive}{prefix}{kind} {name}");
         let mut lines = vec![match result {
-            Result::Function => format!("{opening}({}) result(r)", all.join(", ")),
-            Result::Argument(_) => format!("{opening}({})", [all.as_slice(), &["r".into()]].concat().join(", ")),
+            Result::Function => format!("{opening}({}) result(r)", dummy_names.join(", ")),
+            Result::Argument(_) => {
+                format!("{opening}({})", [dummy_names.as_slice(), &["r".into()]].concat().join(", "))
+            }
         }];
         lines.extend(match dummy {
             Dummy::Shape => {
@@ -332,7 +358,7 @@ impl Maker<'_> {
         if !scalars.is_empty() {
             lines.push(format!("integer, intent(in) :: {}", scalars.join(", ")));
         }
-        lines.push(format!("real{of_result} :: r"));
+        lines.push(format!("real{result_attribute} :: r"));
         lines.push(format!("r = {}", terms[0]));
         for term in &terms[1..] {
             if let Some(scalar) = scalars.first()
@@ -347,13 +373,19 @@ impl Maker<'_> {
     }
 
     /// Generates a reference to a function, with the caller's names for the variables.
-    fn reference(&mut self, defined: &Defined, array: &str, home: Home, of: &dyn Fn(usize) -> String) -> String {
+    fn reference(
+        &mut self,
+        defined: &Defined,
+        array: &str,
+        placement: Home,
+        variable_name: &dyn Fn(usize) -> String,
+    ) -> String {
         // Keywords need an explicit interface.
-        let with_keywords = home != Home::External && self.random.chance(30);
+        let with_keywords = placement != Home::External && self.random.chance(30);
         let mut arguments: Vec<String> = Vec::new();
         for argument in &defined.dummies {
             let (keyword, text) = match argument {
-                Some((variable, moved)) => (format!("x{variable}"), format!("{}{moved:+}", of(*variable))),
+                Some((variable, offset)) => (format!("x{variable}"), format!("{}{offset:+}", variable_name(*variable))),
                 None => ("v".to_string(), array.to_string()),
             };
             arguments.push(if with_keywords { format!("{keyword}={text}") } else { text });
@@ -406,20 +438,20 @@ impl Functions {
     }
 }
 
-/// Returns the subscripts of a read inside a function whose dummy arguments are offset by `moved`.
-fn inside(read: &[Index], moved: &[i64]) -> Vec<String> {
+/// Returns the subscripts of a read inside a function whose dummy arguments are offset by `offsets`.
+fn inside(read: &[Index], offsets: &[i64]) -> Vec<String> {
     let index = |index: &Index| match *index {
-        Index::Relative(variable, offset) => format!("x{variable}{:+}", offset - moved[variable]),
+        Index::Relative(variable, offset) => format!("x{variable}{:+}", offset - offsets[variable]),
         Index::Absolute(value) => value.to_string(),
         Index::Range(last) => format!("1:{last}"),
     };
     read.iter().map(index).collect()
 }
 
-/// Returns a read relative to variables that are offset by `moved`.
-fn shifted(read: Read, moved: &[i64]) -> Read {
+/// Returns a read relative to variables that are offset by `offsets`.
+fn shifted(read: Read, offsets: &[i64]) -> Read {
     let index = |index| match index {
-        Index::Relative(variable, offset) => Index::Relative(variable, offset - moved[variable]),
+        Index::Relative(variable, offset) => Index::Relative(variable, offset - offsets[variable]),
         absolute => absolute,
     };
     read.into_iter().map(index).collect()
@@ -427,18 +459,21 @@ fn shifted(read: Read, moved: &[i64]) -> Read {
 
 /// Converts reads from the lower bounds `from` to the lower bounds `to`.
 fn rebased(reads: Vec<Read>, from: &[i64], to: &[i64]) -> Vec<Read> {
-    let by = |dimension: usize| to[dimension] - from[dimension];
-    let one = |read: Read| {
+    let shift_in = |dimension: usize| to[dimension] - from[dimension];
+    let rebase = |read: Read| {
         let indices = read.into_iter().enumerate().map(|(dimension, index)| match index {
-            Index::Relative(variable, offset) => Index::Relative(variable, offset + by(dimension)),
-            Index::Absolute(value) => Index::Absolute(value + by(dimension)),
-            Index::Range(last) => Index::Range(last + by(dimension)),
+            Index::Relative(variable, offset) => Index::Relative(variable, offset + shift_in(dimension)),
+            Index::Absolute(value) => Index::Absolute(value + shift_in(dimension)),
+            Index::Range(last) => Index::Range(last + shift_in(dimension)),
         });
         indices.collect()
     };
-    reads.into_iter().map(one).collect()
+    reads.into_iter().map(rebase).collect()
 }
 
 fn runs_over(reads: &[Read], variable: usize) -> bool {
-    reads.iter().flatten().any(|index| matches!(index, Index::Relative(other, _) if *other == variable))
+    reads
+        .iter()
+        .flatten()
+        .any(|index| matches!(index, Index::Relative(index_variable, _) if *index_variable == variable))
 }

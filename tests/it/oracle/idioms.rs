@@ -61,9 +61,9 @@ impl Idioms {
         name
     }
 
-    /// Adds a scalar that carries a read into the next iteration. `read_at` returns the reference for an offset of the
+    /// Adds a scalar that carries a read into the next iteration. `read_with_offset` returns the reference for an offset of the
     /// loop variable.
-    pub fn carry(&mut self, read_at: impl Fn(usize, i64) -> String) -> Option<String> {
+    pub fn carry(&mut self, read_with_offset: impl Fn(usize, i64) -> String) -> Option<String> {
         let (variable, step) = self.carried_by?;
         if self.carriers == 3 {
             return None;
@@ -71,7 +71,7 @@ impl Idioms {
         self.carriers += 1;
         let name = format!("c{}", self.carriers);
         self.before.push(format!("{name} = 0.0"));
-        self.postlude.push(format!("{name} = {}", read_at(variable, step)));
+        self.postlude.push(format!("{name} = {}", read_with_offset(variable, step)));
         Some(name)
     }
 
@@ -82,21 +82,21 @@ impl Idioms {
         }
         self.scalars += 1;
         let name = format!("n{}", self.scalars);
-        let counted = VARIABLES[variable];
+        let loop_variable = VARIABLES[variable];
         let lines: Vec<String> = match random.below(6) {
             0 => vec![format!("{name} = {index}")],
-            1 => vec![format!("{name} = {counted}"), format!("{name} = {name} + ({offset})")],
+            1 => vec![format!("{name} = {loop_variable}"), format!("{name} = {name} + ({offset})")],
             2 => vec![format!("{name} = {index}"), format!("if ({name} < 1) {name} = 99")],
             3 => vec![format!("{name} = {index}"), format!("if ({name} < 1) {name} = {name} + nn")],
-            4 if self.carried_by.is_some_and(|(carrying, _)| carrying == variable) => {
+            4 if self.carried_by.is_some_and(|(carrier_variable, _)| carrier_variable == variable) => {
                 // Its value comes from the previous iteration.
                 let step = self.carried_by.map_or(1, |(_, step)| step);
                 self.before.push(format!("{name} = 7"));
-                self.postlude.push(format!("{name} = {counted}{:+}", offset + step));
+                self.postlude.push(format!("{name} = {loop_variable}{:+}", offset + step));
                 Vec::new()
             }
             _ => vec![
-                format!("if ({counted} == 80) then"),
+                format!("if ({loop_variable} == 80) then"),
                 format!("{name} = 1"),
                 "else".into(),
                 format!("{name} = {index}"),

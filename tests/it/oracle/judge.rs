@@ -22,64 +22,70 @@ fn told(kernel: &Kernel, reads: &[Read]) -> Vec<Told> {
     let rank = reads[0].len();
     let mut relative: Vec<usize> = kernel.left_dimensions.values().copied().collect();
     relative.sort_unstable();
-    let counted: Vec<usize> = (0..rank).filter(|&at| reads.iter().any(|read| is_on_left(&read[at]))).collect();
-    let direction = |at: usize, variable: usize| match kernel.left_dimensions.get(&variable) {
+    let relative_dimensions: Vec<usize> =
+        (0..rank).filter(|&dimension| reads.iter().any(|read| is_on_left(&read[dimension]))).collect();
+    let direction = |dimension: usize, variable: usize| match kernel.left_dimensions.get(&variable) {
         _ if kernel.kind == ComputationKind::Access => Direction::Usual,
         None => Direction::Free,
-        Some(followed) => match counted.iter().position(|&other| other == at).and_then(|m| relative.get(m)) {
-            Some(usual) if usual == followed => Direction::Usual,
-            _ => Direction::Along(*followed),
+        Some(left_dimension) => match relative_dimensions
+            .iter()
+            .position(|&other_dimension| other_dimension == dimension)
+            .and_then(|position| relative.get(position))
+        {
+            Some(usual_dimension) if usual_dimension == left_dimension => Direction::Usual,
+            _ => Direction::Along(*left_dimension),
         },
     };
-    let all_fixed = |at: usize| reads.iter().all(|read| matches!(read[at], Index::Absolute(_)));
-    let told = |(at, index): (usize, &Index)| match *index {
+    let all_fixed = |dimension: usize| reads.iter().all(|read| matches!(read[dimension], Index::Absolute(_)));
+    let decode = |(dimension, index): (usize, &Index)| match *index {
         Index::Range(_) => None,
-        Index::Absolute(_) if all_fixed(at) => None,
+        Index::Absolute(_) if all_fixed(dimension) => None,
         Index::Absolute(value) => Some(DecodedIndex::Fixed(value)),
         Index::Relative(variable, offset) => {
             let origin = kernel.left.get(&variable).copied().unwrap_or(0);
-            Some(DecodedIndex::Offset(direction(at, variable), offset - origin))
+            Some(DecodedIndex::Offset(direction(dimension, variable), offset - origin))
         }
     };
-    reads.iter().map(|read| read.iter().enumerate().map(told).collect()).collect()
+    reads.iter().map(|read| read.iter().enumerate().map(decode).collect()).collect()
 }
 
 /// Returns the indices of a dimension at which sets of these reads can differ: the reads and their neighbours.
 fn places(reads: &[Told], dimension: usize) -> Vec<i64> {
     let read: BTreeSet<DecodedIndex> = reads.iter().filter_map(|read| read[dimension]).collect();
-    let near = |place: &DecodedIndex| match *place {
+    let neighbours = |index: &DecodedIndex| match *index {
         DecodedIndex::Offset(_, offset) => {
             [Direction::Usual, Direction::Free, Direction::Along(1), Direction::Along(2)]
                 .into_iter()
-                .flat_map(|direction| (-1..=1).map(move |by| DecodedIndex::Offset(direction, offset + by)))
+                .flat_map(|direction| (-1..=1).map(move |step| DecodedIndex::Offset(direction, offset + step)))
                 .collect::<Vec<DecodedIndex>>()
         }
-        DecodedIndex::Fixed(value) => (-1..=1).map(|by| DecodedIndex::Fixed(value + by)).collect(),
-        other => vec![other],
+        DecodedIndex::Fixed(value) => (-1..=1).map(|step| DecodedIndex::Fixed(value + step)).collect(),
+        other_index => vec![other_index],
     };
     let origin = [DecodedIndex::Offset(Direction::Usual, 0), DecodedIndex::Fixed(1)];
-    let all: BTreeSet<DecodedIndex> = read.iter().flat_map(near).chain(origin).collect();
-    all.into_iter().filter_map(DecodedIndex::code).collect()
+    let indices: BTreeSet<DecodedIndex> = read.iter().flat_map(neighbours).chain(origin).collect();
+    indices.into_iter().filter_map(DecodedIndex::code).collect()
 }
 
 /// All points of a product.
 fn product(dimensions: impl Iterator<Item = Vec<i64>>) -> Vec<Vec<i64>> {
-    dimensions.fold(vec![Vec::new()], |shorter, places| {
+    dimensions.fold(vec![Vec::new()], |shorter, codes| {
         let extended = |point: &Vec<i64>| {
-            places.iter().map(|&at| point.iter().copied().chain([at]).collect::<Vec<i64>>()).collect::<Vec<_>>()
+            codes.iter().map(|&code| point.iter().copied().chain([code]).collect::<Vec<i64>>()).collect::<Vec<_>>()
         };
         shorter.iter().flat_map(extended).collect()
     })
 }
 
 /// Returns a project with the kernel's other files.
-fn project_of(others: &[String]) -> (Project, Option<TempDir>) {
-    if others.is_empty() {
+fn project_of(other_files: &[String]) -> (Project, Option<TempDir>) {
+    if other_files.is_empty() {
         return (Project::load(&[], SourceOptions::default()), None);
     }
     let directory = tempfile::tempdir().expect("a directory for some files");
-    let paths: Vec<PathBuf> = (0..others.len()).map(|at| directory.path().join(format!("other{at}.f90"))).collect();
-    for (path, text) in paths.iter().zip(others) {
+    let paths: Vec<PathBuf> =
+        (0..other_files.len()).map(|number| directory.path().join(format!("other{number}.f90"))).collect();
+    for (path, text) in paths.iter().zip(other_files) {
         std::fs::write(path, text).expect("a file can be written");
     }
     (Project::load(&paths, SourceOptions::default()), Some(directory))
@@ -89,27 +95,27 @@ fn project_of(others: &[String]) -> (Project, Option<TempDir>) {
 pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     let (project, _directory) = project_of(&kernel.others);
     let source = &*[&[source.to_string()], kernel.others.as_slice()].concat().join("! in another file:\n");
-    let own = source.split("! in another file:\n").next().unwrap_or(source);
-    let view = project.view(Path::new(name), own.as_bytes());
+    let kernel_source = source.split("! in another file:\n").next().unwrap_or(source);
+    let view = project.view(Path::new(name), kernel_source.as_bytes());
     assert!(view.not_understood().is_empty(), "{:?}\n{source}", view.not_understood());
     let result = analyse::<Infer>(&view, InferOptions::default());
-    let mut found: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
+    let mut specifications_by_array: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
     // The functions of a kernel are point procedures, with specifications of their own.
     let roots = result.inference.computations.iter().filter(|root| root.unit.eq_ignore_ascii_case("kernel"));
     for specification in roots.flat_map(|root| &root.specifications) {
         for variable in &specification.variables {
-            found.entry(variable.to_lowercase()).or_default().push(specification);
+            specifications_by_array.entry(variable.to_lowercase()).or_default().push(specification);
         }
     }
     for (array, reads) in &kernel.arrays {
-        let told = told(kernel, reads);
-        let all = product((0..reads[0].len()).map(|dimension| places(&told, dimension)));
+        let decoded_reads = told(kernel, reads);
+        let points = product((0..reads[0].len()).map(|dimension| places(&decoded_reads, dimension)));
         let is_read = |point: &Vec<i64>| {
-            let is_at =
-                |(place, at): (&Option<DecodedIndex>, &i64)| place.is_none_or(|place| place.code() == Some(*at));
-            told.iter().any(|read| read.iter().zip(point).all(is_at))
+            let matches_index =
+                |(index, code): (&Option<DecodedIndex>, &i64)| index.is_none_or(|index| index.code() == Some(*code));
+            decoded_reads.iter().any(|read| read.iter().zip(point).all(matches_index))
         };
-        let specifications = found.remove(array).unwrap_or_default();
+        let specifications = specifications_by_array.remove(array).unwrap_or_default();
         if kernel.silent.contains(array) {
             assert!(
                 specifications.is_empty(),
@@ -118,21 +124,21 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
             );
             continue;
         }
-        if told.iter().any(|read| read.iter().all(Option::is_none)) {
+        if decoded_reads.iter().any(|read| read.iter().all(Option::is_none)) {
             assert!(specifications.is_empty(), "nothing to say of {array}:\n{source}");
             continue;
         }
         assert!(!specifications.is_empty(), "no specification of {array}:\n{source}\n{:?}", result.inference);
-        let once = reads.iter().collect::<BTreeSet<_>>().len() == reads.len();
+        let is_read_once = reads.iter().collect::<BTreeSet<_>>().len() == reads.len();
         for specification in specifications {
             let context = || format!("{array} in\n{source}\n{}", specification.text);
             assert_eq!(specification.kind, kernel.kind, "{}", context());
-            assert_eq!(specification.read_once, once, "{}", context());
+            assert_eq!(specification.read_once, is_read_once, "{}", context());
             assert_eq!(specification.approximation, Approximation::Exact, "{}", context());
             let region = specification.region.to_index();
-            let differing = all.iter().find(|point| region.holds(point) != is_read(point));
-            assert_eq!(differing, None, "{}", context());
+            let counterexample = points.iter().find(|point| region.holds(point) != is_read(point));
+            assert_eq!(counterexample, None, "{}", context());
         }
     }
-    assert!(found.is_empty(), "{found:?} are not read:\n{source}");
+    assert!(specifications_by_array.is_empty(), "{specifications_by_array:?} are not read:\n{source}");
 }

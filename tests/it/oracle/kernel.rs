@@ -112,14 +112,14 @@ pub fn kernel(seed: u64, style: Style) -> Kernel {
                 store(&mut random, &mut program, &mut structures, name, &dimensions)
             }
         };
-        let mut written = reads.clone();
+        let mut direct_reads = reads.clone();
         if style == Style::Idioms {
             let must_be_pure = loops != Loops::Counted;
-            let mut maker = Maker { random: &mut random, functions: &mut functions, must_be_pure };
-            if let Some(taken) = maker.take(&mut program, &array, &mut written) {
-                terms.push(taken.text);
-                calls.extend(taken.call);
-                if taken.is_silent {
+            let mut generator = Maker { random: &mut random, functions: &mut functions, must_be_pure };
+            if let Some(function_use) = generator.take(&mut program, &array, &mut direct_reads) {
+                terms.push(function_use.text);
+                calls.extend(function_use.call);
+                if function_use.is_silent {
                     silent.insert(array.name.clone());
                 }
             }
@@ -131,10 +131,11 @@ pub fn kernel(seed: u64, style: Style) -> Kernel {
                 silent.insert(array.name.clone());
             }
         }
-        for read in &written {
-            let later = |carrying: usize, by: i64| element(&array.name, &written_plainly(read, carrying, by));
+        for read in &direct_reads {
+            let shifted_reference =
+                |variable: usize, offset: i64| element(&array.name, &written_plainly(read, variable, offset));
             if random.chance(10)
-                && let Some(carrier) = idioms.carry(later)
+                && let Some(carrier) = idioms.carry(shifted_reference)
             {
                 terms.push(carrier);
                 continue;
@@ -173,10 +174,10 @@ pub fn kernel(seed: u64, style: Style) -> Kernel {
         plain(&mut program, "out", left_rank);
     }
     program.nest = loops.nest(&mut random, &bounds, &left);
-    let others = functions.place(&mut program);
+    let other_files = functions.place(&mut program);
     structures.declare(&mut program);
     let (free, fixed) = (program.free_form(), program.fixed_form());
-    Kernel { free, fixed, others, kind, arrays, silent, left, left_dimensions }
+    Kernel { free, fixed, others: other_files, kind, arrays, silent, left, left_dimensions }
 }
 
 /// First and last index, and step.
@@ -186,7 +187,7 @@ fn step((_, _, step): Bounds) -> i64 {
     match step {
         "" => 1,
         "two" => 2,
-        written => written.parse().expect("a step is a number"),
+        literal => literal.parse().expect("a step is a number"),
     }
 }
 
@@ -214,28 +215,30 @@ impl Loops {
     /// Generates loops over these bounds. A FORALL takes the variables of the left side, and a DO CONCURRENT takes the
     /// inner loops.
     fn nest(self, random: &mut Random, bounds: &[Bounds], left: &BTreeMap<usize, i64>) -> Nest {
-        let all: Vec<(usize, Bounds)> = bounds.iter().copied().enumerate().collect();
+        let loops: Vec<(usize, Bounds)> = bounds.iter().copied().enumerate().collect();
         let outer = if self == Loops::Concurrent { random.below(bounds.len() as u64) as usize } else { 0 };
-        let (indices, counted): (Vec<_>, Vec<_>) = all.into_iter().partition(|(variable, _)| match self {
+        let (indices, counted_loops): (Vec<_>, Vec<_>) = loops.into_iter().partition(|(variable, _)| match self {
             Loops::Counted => false,
             Loops::Concurrent => *variable >= outer,
             Loops::Forall { .. } => left.contains_key(variable),
         });
         let (keyword, is_statement) = match self {
-            Loops::Counted => return Nest { counted, indexed: None },
+            Loops::Counted => return Nest { counted: counted_loops, indexed: None },
             Loops::Concurrent => ("do concurrent", false),
             Loops::Forall { is_statement } => ("forall", is_statement),
         };
         let first = VARIABLES[indices[0].0];
         let mask = random.chance(30).then(|| format!("mask({first}, 1, {first}+1) > 0.0"));
-        Nest { counted, indexed: Some(Indexed { keyword, indices, mask, is_statement }) }
+        Nest { counted: counted_loops, indexed: Some(Indexed { keyword, indices, mask, is_statement }) }
     }
 }
 
 /// Returns the plain subscripts of a read, with an offset added to one loop variable.
-fn written_plainly(read: &[Index], moving: usize, by: i64) -> Vec<String> {
+fn written_plainly(read: &[Index], shifted_variable: usize, shift: i64) -> Vec<String> {
     let index = |index: &Index| match *index {
-        Index::Relative(variable, offset) if variable == moving => format!("{}{:+}", VARIABLES[variable], offset + by),
+        Index::Relative(variable, offset) if variable == shifted_variable => {
+            format!("{}{:+}", VARIABLES[variable], offset + shift)
+        }
         Index::Relative(variable, offset) => format!("{}{offset:+}", VARIABLES[variable]),
         Index::Absolute(value) => value.to_string(),
         Index::Range(last) => format!("1:{last}"),
@@ -249,30 +252,30 @@ fn window(random: &mut Random, array: &str, reads: &mut Vec<Read>) -> Option<Str
         return None;
     }
     let read = random.pick(reads).clone();
-    let relative = |at: &usize| matches!(read[*at], Index::Relative(..));
-    let along = (0..read.len()).find(relative)?;
-    let Index::Relative(variable, first) = read[along] else { return None };
+    let relative = |dimension: &usize| matches!(read[*dimension], Index::Relative(..));
+    let window_dimension = (0..read.len()).find(relative)?;
+    let Index::Relative(variable, first) = read[window_dimension] else { return None };
     let last = first + random.between(0, 2);
     let name = VARIABLES[variable];
     let indices: Vec<String> = (0..read.len())
-        .map(|at| match read[at] {
-            _ if at == along => format!("{name}{first:+}:{name}{last:+}"),
+        .map(|dimension| match read[dimension] {
+            _ if dimension == window_dimension => format!("{name}{first:+}:{name}{last:+}"),
             Index::Relative(variable, offset) => format!("{}{offset:+}", VARIABLES[variable]),
             Index::Absolute(value) => value.to_string(),
             Index::Range(last) => format!("1:{last}"),
         })
         .collect();
     for offset in first..=last {
-        let mut one = read.clone();
-        one[along] = Index::Relative(variable, offset);
-        reads.push(one);
+        let mut element_read = read.clone();
+        element_read[window_dimension] = Index::Relative(variable, offset);
+        reads.push(element_read);
     }
     Some(format!("{}({})", random.pick(&["sum", "maxval", "minval", "product"]), element(array, &indices)))
 }
 
 /// Generates a read that makes the array unspecifiable. Also returns the read of `ix`, if there is one.
 fn unclear(random: &mut Random, array: &str, read: &[Index]) -> (String, Option<Read>) {
-    let along = random.below(read.len() as u64) as usize;
+    let chosen_dimension = random.below(read.len() as u64) as usize;
     let (form, indirect) = *random.pick(&[
         ("2*#", None),
         ("ix(#)", Some(0)),
@@ -282,8 +285,8 @@ fn unclear(random: &mut Random, array: &str, read: &[Index]) -> (String, Option<
         ("ix(#+1)-#", Some(1)),
     ]);
     let indices: Vec<String> = (0..read.len())
-        .map(|at| match read[at] {
-            _ if at == along => form.replace('#', VARIABLES[0]),
+        .map(|dimension| match read[dimension] {
+            _ if dimension == chosen_dimension => form.replace('#', VARIABLES[0]),
             Index::Relative(variable, offset) => format!("{}{offset:+}", VARIABLES[variable]),
             Index::Absolute(value) => value.to_string(),
             Index::Range(last) => format!("1:{last}"),
@@ -294,11 +297,11 @@ fn unclear(random: &mut Random, array: &str, read: &[Index]) -> (String, Option<
 
 /// Generates reads over a variable that does not occur on the left side.
 fn reads_apart(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Option<Vec<Read>> {
-    let others: Vec<usize> = (0..depth).filter(|variable| !left.contains_key(variable)).collect();
-    if left.is_empty() || others.is_empty() || random.chance(50) {
+    let free_variables: Vec<usize> = (0..depth).filter(|variable| !left.contains_key(variable)).collect();
+    if left.is_empty() || free_variables.is_empty() || random.chance(50) {
         return None;
     }
-    let variable = *random.pick(&others);
+    let variable = *random.pick(&free_variables);
     Some((0..random.between(1, 3)).map(|_| vec![Index::Relative(variable, random.between(-1, 1))]).collect())
 }
 
@@ -360,17 +363,21 @@ fn reads(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<
     let axes = axes(random, depth, left);
     let origin = |variable: usize| left.get(&variable).copied().unwrap_or(0);
     let reach = *random.pick(&[1, 1, 1, 1, 1, 1, 1, 3, 3, 9]);
-    let everywhere = random.chance(35);
+    let shifts_all_dimensions = random.chance(35);
     let mut reads: Vec<Read> = Vec::new();
     for _ in 0..random.between(1, 6) {
-        let moved = random.below(axes.len() as u64) as usize;
+        let shifted_dimension = random.below(axes.len() as u64) as usize;
         let mut read = Vec::new();
-        for (at, axis) in axes.iter().enumerate() {
+        for (dimension, axis) in axes.iter().enumerate() {
             read.push(match axis {
                 None => Index::Absolute(random.between(1, 3)),
                 Some(_) if random.chance(4) => Index::Absolute(random.between(1, 3)),
                 Some(variable) => {
-                    let offset = if everywhere || at == moved { random.between(-reach, reach) } else { 0 };
+                    let offset = if shifts_all_dimensions || dimension == shifted_dimension {
+                        random.between(-reach, reach)
+                    } else {
+                        0
+                    };
                     Index::Relative(*variable, origin(*variable) + offset)
                 }
             });
@@ -379,21 +386,22 @@ fn reads(random: &mut Random, depth: usize, left: &BTreeMap<usize, i64>) -> Vec<
     }
     // At least one read must use each of the array's axes.
     if random.chance(50) || reads.iter().flatten().any(|index| matches!(index, Index::Absolute(_))) {
-        let at_origin = |axis: &Option<usize>| match axis {
+        let origin_index = |axis: &Option<usize>| match axis {
             Some(variable) => Index::Relative(*variable, origin(*variable)),
             None => Index::Absolute(1),
         };
-        reads.push(axes.iter().map(at_origin).collect());
+        reads.push(axes.iter().map(origin_index).collect());
     }
     // Use two variables of the left side in both orders, so that each dimension follows both.
-    let on_left: Vec<usize> =
-        (0..axes.len()).filter(|&at| axes[at].is_some_and(|variable| left.contains_key(&variable))).collect();
-    if let [one, .., other] = on_left.as_slice()
+    let on_left: Vec<usize> = (0..axes.len())
+        .filter(|&dimension| axes[dimension].is_some_and(|variable| left.contains_key(&variable)))
+        .collect();
+    if let [first, .., last] = on_left.as_slice()
         && random.chance(15)
     {
-        let mut turned = random.pick(&reads).clone();
-        turned.swap(*one, *other);
-        reads.push(turned);
+        let mut transposed_read = random.pick(&reads).clone();
+        transposed_read.swap(*first, *last);
+        reads.push(transposed_read);
     }
     reads
 }
@@ -413,11 +421,11 @@ fn statements(random: &mut Random, left: &str, mut pending: Vec<String>) -> Vec<
         match random.below(3) {
             0 => body.push(format!("{name} = 2.0*{term}")),
             1 => {
-                let other = pending.pop().unwrap_or_else(|| "1.0".into());
+                let other_term = pending.pop().unwrap_or_else(|| "1.0".into());
                 body.push("if (flag > 0.0) then".into());
                 body.push(format!("  {name} = {term}"));
                 body.push("else".into());
-                body.push(format!("  {name} = -{other}"));
+                body.push(format!("  {name} = -{other_term}"));
                 body.push("end if".into());
             }
             _ => {

@@ -98,15 +98,15 @@ impl Program {
         lines.push(format!("  integer :: {}", NAMES[1]));
         let specification = self.declarations.iter().chain(&self.statement_functions).chain(&self.before);
         lines.extend(specification.map(|line| format!("  {line}")));
-        let counted = &self.nest.counted;
-        for (depth, (variable, (first, last, step))) in counted.iter().enumerate() {
+        let counted_loops = &self.nest.counted;
+        for (depth, (variable, (first, last, step))) in counted_loops.iter().enumerate() {
             let step = if step.is_empty() { String::new() } else { format!(", {step}") };
             lines.push(format!("{}do {} = {first}, {last}{step}", "  ".repeat(depth + 1), VARIABLES[*variable]));
         }
-        let indent = "  ".repeat(counted.len() + 1);
+        let indent = "  ".repeat(counted_loops.len() + 1);
         let broken = |line: &String| format!("{indent}{}", line.replace(" + ", " + &\n      & "));
         lines.extend(self.inner().iter().map(broken));
-        lines.extend((0..counted.len()).rev().map(|depth| format!("{}end do", "  ".repeat(depth + 1))));
+        lines.extend((0..counted_loops.len()).rev().map(|depth| format!("{}end do", "  ".repeat(depth + 1))));
         lines.extend(self.after.iter().map(|line| format!("  {line}")));
         if !self.contained.is_empty() {
             lines.push("contains".into());
@@ -150,9 +150,9 @@ fn cut(line: &str) -> String {
     let (first, mut rest) = line.split_at(line.len().min(72));
     let mut cut = first.to_string();
     while !rest.is_empty() {
-        let (next, others) = rest.split_at(rest.len().min(66));
+        let (next, remainder) = rest.split_at(rest.len().min(66));
         cut += &format!("\n     &{next}");
-        rest = others;
+        rest = remainder;
     }
     cut
 }

@@ -67,7 +67,7 @@ pub fn kernel(seed: u64) -> Kernel {
         axes.insert(random.between(0, rank as i64) as usize, Some(rank));
     }
     let target = lay(random, &mut program, &mut structures, &shape, "out", axes.clone());
-    let at_left: Vec<Part> = target
+    let left_parts: Vec<Part> = target
         .axes
         .iter()
         .enumerate()
@@ -77,35 +77,35 @@ pub fn kernel(seed: u64) -> Kernel {
         })
         .collect();
     let left: BTreeMap<usize, i64> =
-        target.axes.iter().zip(&at_left).filter_map(|(axis, part)| Some(((*axis)?, part.start))).collect();
+        target.axes.iter().zip(&left_parts).filter_map(|(axis, part)| Some(((*axis)?, part.start))).collect();
     let mut mask = lay(random, &mut program, &mut structures, &shape, "m", axes);
     mask.exact.fill(false);
-    let mask = reference(random, &shape, &mask, &at_left);
+    let mask = reference(random, &shape, &mask, &left_parts);
     let mut arrays = BTreeMap::new();
     let mut silent = BTreeSet::new();
     let mut terms = Vec::new();
     for name in ["a", "b"].iter().take(random.between(1, 2) as usize) {
         let axes = axes_of_read(random, &shape);
-        let laid = lay(random, &mut program, &mut structures, &shape, name, axes);
+        let layout = lay(random, &mut program, &mut structures, &shape, name, axes);
         let mut reads: Vec<Read> = Vec::new();
         for _ in 0..random.between(1, 4) {
-            let parts = parts(random, &shape, &laid, &left);
-            reads.push(read_of(&shape, &laid, &parts));
-            terms.push(term(random, &shape, &laid, &parts));
+            let parts = parts(random, &shape, &layout, &left);
+            reads.push(read_of(&shape, &layout, &parts));
+            terms.push(term(random, &shape, &layout, &parts));
         }
         if random.chance(5) {
-            let mut parts = parts(random, &shape, &laid, &left);
+            let mut parts = parts(random, &shape, &layout, &left);
             parts.iter_mut().for_each(|part| part.shift = 0);
-            let text = reference(random, &shape, &laid, &parts);
+            let text = reference(random, &shape, &layout, &parts);
             let mut unclear = *random.pick(&["reshape(#, shape(#))", "cshift(#, ishift)", "eoshift(#, ishift+1)"]);
             // A sum reads the whole dimension, whatever its shift.
-            if laid.is_reduced && laid.axes.first() == Some(&None) {
+            if layout.is_reduced && layout.axes.first() == Some(&None) {
                 unclear = "reshape(#, shape(#))";
             }
-            terms.push(turned(&shape, &laid, unclear.replace('#', &text)));
-            silent.insert(laid.array.name.clone());
+            terms.push(turned(&shape, &layout, unclear.replace('#', &text)));
+            silent.insert(layout.array.name.clone());
         }
-        arrays.insert(laid.array.name, reads);
+        arrays.insert(layout.array.name, reads);
     }
     program.declarations.push("integer :: ishift".into());
     program.contained =
@@ -113,7 +113,7 @@ pub fn kernel(seed: u64) -> Kernel {
             .map(String::from)
             .to_vec();
     random.shuffle(&mut terms);
-    let target_text = reference(random, &shape, &target, &at_left);
+    let target_text = reference(random, &shape, &target, &left_parts);
     program.body = body(random, &target_text, &mask, &terms);
     if shape.has_loop {
         // The program's only loop uses the first loop variable.
@@ -126,10 +126,10 @@ pub fn kernel(seed: u64) -> Kernel {
     }
     structures.declare(&mut program);
     let (free, fixed) = (program.free_form(), program.fixed_form());
-    let others = Vec::new();
+    let other_files = Vec::new();
     let left_dimensions =
         target.axes.iter().zip(1..).filter_map(|(axis, dimension)| Some(((*axis)?, dimension))).collect();
-    Kernel { free, fixed, others, kind: ComputationKind::Stencil, arrays, silent, left, left_dimensions }
+    Kernel { free, fixed, others: other_files, kind: ComputationKind::Stencil, arrays, silent, left, left_dimensions }
 }
 
 fn body(random: &mut Random, target: &str, mask: &str, terms: &[String]) -> Vec<String> {
@@ -164,8 +164,8 @@ fn lay(
     axes: Vec<Option<usize>>,
 ) -> Laid {
     let is_axis = |axis: &Option<usize>| axis.is_some_and(|axis| axis < shape.rank);
-    let is_whole = random.chance(30);
-    let exact: Vec<bool> = axes.iter().map(|axis| is_axis(axis) && (is_whole || random.chance(25))).collect();
+    let is_whole_array = random.chance(30);
+    let exact: Vec<bool> = axes.iter().map(|axis| is_axis(axis) && (is_whole_array || random.chance(25))).collect();
     let is_turned = name != "out" && name != "m" && axes.iter().filter(|axis| is_axis(axis)).count() == 2 && {
         let sections: Vec<usize> = axes.iter().flatten().copied().filter(|axis| *axis < shape.rank).collect();
         sections[0] > sections[1]
@@ -174,15 +174,15 @@ fn lay(
     if shape.is_symbolic {
         let bound = |(axis, is_exact): (&Option<usize>, &bool)| match (is_axis(axis), is_exact) {
             (true, true) => {
-                let by = random.between(-1, 2);
-                (Some(by), format!("lo{by:+}:hi{by:+}"))
+                let offset = random.between(-1, 2);
+                (Some(offset), format!("lo{offset:+}:hi{offset:+}"))
             }
             (true, false) => (None, "lo-9:hi+9".into()),
             (false, _) => (None, "99".into()),
         };
         let (lower, bounds): (Vec<Option<i64>>, Vec<String>) = axes.iter().zip(&exact).map(bound).unzip();
         program.declarations.push(format!("real :: {name}({})", bounds.join(",")));
-        let lower = lower.into_iter().map(|by| FIRST + by.unwrap_or(0)).collect();
+        let lower = lower.into_iter().map(|offset| FIRST + offset.unwrap_or(0)).collect();
         let array = Array { name: name.into(), lower, is_allocatable: false, is_explicit: false, is_visible: true };
         return Laid { array, axes, exact, is_reduced, is_turned };
     }
@@ -218,50 +218,50 @@ fn axes_of_read(random: &mut Random, shape: &Shape) -> Vec<Option<usize>> {
 }
 
 /// Returns the section for a dimension of exactly the sections' length, which must start at its lower bound.
-fn exact(laid: &Laid, dimension: usize) -> Part {
-    Part { start: laid.array.lower[dimension] - FIRST, shift: 0 }
+fn exact(layout: &Laid, dimension: usize) -> Part {
+    Part { start: layout.array.lower[dimension] - FIRST, shift: 0 }
 }
 
 /// The parts of one read.
-fn parts(random: &mut Random, shape: &Shape, laid: &Laid, left: &BTreeMap<usize, i64>) -> Vec<Part> {
-    let mut found = Vec::new();
-    for (dimension, axis) in laid.axes.iter().enumerate() {
+fn parts(random: &mut Random, shape: &Shape, layout: &Laid, left: &BTreeMap<usize, i64>) -> Vec<Part> {
+    let mut read_parts = Vec::new();
+    for (dimension, axis) in layout.axes.iter().enumerate() {
         let shift = if random.chance(20) { random.between(-1, 1) } else { 0 };
-        found.push(match axis {
-            Some(axis) if *axis < shape.rank && laid.exact[dimension] => Part { shift, ..exact(laid, dimension) },
+        read_parts.push(match axis {
+            Some(axis) if *axis < shape.rank && layout.exact[dimension] => Part { shift, ..exact(layout, dimension) },
             Some(axis) if *axis < shape.rank => Part { start: left[axis] + random.between(-1, 1), shift },
             Some(axis) => Part { start: left.get(axis).copied().unwrap_or(0) + random.between(-1, 1), shift: 0 },
             None => Part { start: random.between(1, 3), shift: 0 },
         });
     }
-    found
+    read_parts
 }
 
 /// Returns the offsets that these parts read.
-fn read_of(shape: &Shape, laid: &Laid, parts: &[Part]) -> Read {
+fn read_of(shape: &Shape, layout: &Laid, parts: &[Part]) -> Read {
     let index = |(axis, part): (&Option<usize>, &Part)| match axis {
         Some(axis) if *axis < shape.rank => Index::Relative(*axis, part.start + part.shift * shape.strides[*axis]),
         Some(axis) => Index::Relative(*axis, part.start),
-        None if laid.is_reduced => Index::Range(part.start + 3),
+        None if layout.is_reduced => Index::Range(part.start + 3),
         None => Index::Absolute(part.start),
     };
-    laid.axes.iter().zip(parts).map(index).collect()
+    layout.axes.iter().zip(parts).map(index).collect()
 }
 
 /// Writes one read in a random form.
-fn term(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> String {
+fn term(random: &mut Random, shape: &Shape, layout: &Laid, parts: &[Part]) -> String {
     let is_unmoved = parts.iter().all(|part| part.shift == 0);
-    if shape.rank == 1 && is_unmoved && !laid.is_reduced && random.chance(15) {
-        return constructor(random, shape, laid, parts);
+    if shape.rank == 1 && is_unmoved && !layout.is_reduced && random.chance(15) {
+        return constructor(random, shape, layout, parts);
     }
-    let mut text = reference(random, shape, laid, parts);
+    let mut text = reference(random, shape, layout, parts);
     let is_section = |axis: &Option<usize>| match axis {
         Some(axis) => *axis < shape.rank,
-        None => laid.is_reduced,
+        None => layout.is_reduced,
     };
-    let sections: Vec<usize> = (0..parts.len()).filter(|&at| is_section(&laid.axes[at])).collect();
-    for (dimension, &at) in (1..).zip(&sections) {
-        let shift = parts[at].shift;
+    let sections: Vec<usize> = (0..parts.len()).filter(|&position| is_section(&layout.axes[position])).collect();
+    for (dimension, &position) in (1..).zip(&sections) {
+        let shift = parts[position].shift;
         if shift != 0 {
             text = match random.below(4) {
                 0 => format!("cshift({text}, {shift}, {dimension})"),
@@ -272,7 +272,7 @@ fn term(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> Stri
             };
         }
     }
-    text = turned(shape, laid, text);
+    text = turned(shape, layout, text);
     match random.below(7) {
         0 => format!("abs({text})"),
         1 => format!("2.0*max({text}, 0.0)"),
@@ -286,23 +286,23 @@ fn term(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> Stri
 
 /// Writes one read as an array constructor with an implied DO over the section. Its first element may be a separate
 /// item.
-fn constructor(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> String {
+fn constructor(random: &mut Random, shape: &Shape, layout: &Laid, parts: &[Part]) -> String {
     let variable = "n9";
     let stride = shape.strides[0];
     let skipped = if random.chance(40) { random.between(1, 2) } else { 0 };
     let mut bounds = (String::new(), String::new());
     let mut indices = Vec::new();
-    for (axis, part) in laid.axes.iter().zip(parts) {
+    for (axis, part) in layout.axes.iter().zip(parts) {
         indices.push(match axis {
             Some(axis) if *axis < shape.rank => {
                 // Split the offset between the bounds and the subscript.
-                let moved = random.between(-1, 1);
-                let from = FIRST + part.start - moved + skipped * stride;
+                let subscript_offset = random.between(-1, 1);
+                let from = FIRST + part.start - subscript_offset + skipped * stride;
                 bounds = match shape.is_symbolic {
-                    true => (format!("lo{:+}", from - FIRST), format!("hi{:+}", part.start - moved)),
-                    false => (from.to_string(), (FIRST + part.start - moved + LENGTH - 1).to_string()),
+                    true => (format!("lo{:+}", from - FIRST), format!("hi{:+}", part.start - subscript_offset)),
+                    false => (from.to_string(), (FIRST + part.start - subscript_offset + LENGTH - 1).to_string()),
                 };
-                format!("{variable}{moved:+}")
+                format!("{variable}{subscript_offset:+}")
             }
             Some(_) => format!("{}{:+}", VARIABLES[0], part.start),
             None => part.start.to_string(),
@@ -310,29 +310,29 @@ fn constructor(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) 
     }
     let stride = if stride == 1 { String::new() } else { format!(", {stride}") };
     let before = "0.0, ".repeat(skipped as usize);
-    let item = laid.array.subscripted(&indices);
+    let item = layout.array.subscripted(&indices);
     format!("[{before}({item}, {variable} = {}, {}{stride})]", bounds.0, bounds.1)
 }
 
 /// Reorders the dimensions of an expression to match the left side.
-fn turned(shape: &Shape, laid: &Laid, text: String) -> String {
+fn turned(shape: &Shape, layout: &Laid, text: String) -> String {
     let mut text = text;
-    if laid.is_reduced {
-        let before = laid.axes.iter().take_while(|axis| axis.is_some());
+    if layout.is_reduced {
+        let before = layout.axes.iter().take_while(|axis| axis.is_some());
         let dimension = before.filter(|axis| axis.is_some_and(|axis| axis < shape.rank)).count() + 1;
         text = format!("sum({text}, dim={dimension})");
     }
-    if laid.is_turned { format!("transpose({text})") } else { text }
+    if layout.is_turned { format!("transpose({text})") } else { text }
 }
 
-fn reference(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) -> String {
+fn reference(random: &mut Random, shape: &Shape, layout: &Laid, parts: &[Part]) -> String {
     let mut can_be_whole = true;
     let mut indices = Vec::new();
-    for (dimension, (axis, part)) in laid.axes.iter().zip(parts).enumerate() {
+    for (dimension, (axis, part)) in layout.axes.iter().zip(parts).enumerate() {
         let from = FIRST + part.start;
         indices.push(match axis {
             Some(axis) if *axis < shape.rank => {
-                can_be_whole &= laid.exact[dimension] && shape.strides[*axis] == 1;
+                can_be_whole &= layout.exact[dimension] && shape.strides[*axis] == 1;
                 let (lower, upper) = match shape.is_symbolic {
                     true => (format!("lo{:+}", part.start), format!("hi{:+}", part.start)),
                     false => (from.to_string(), (from + LENGTH - 1).to_string()),
@@ -340,9 +340,9 @@ fn reference(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) ->
                 let stride = shape.strides[*axis];
                 let stride = if stride == 1 { String::new() } else { format!(":{stride}") };
                 match random.below(4) {
-                    0 if laid.exact[dimension] => format!(":{stride}"),
-                    1 if laid.exact[dimension] => format!(":{upper}{stride}"),
-                    2 if laid.exact[dimension] => format!("{lower}:{stride}"),
+                    0 if layout.exact[dimension] => format!(":{stride}"),
+                    1 if layout.exact[dimension] => format!(":{upper}{stride}"),
+                    2 if layout.exact[dimension] => format!("{lower}:{stride}"),
                     _ => format!("{lower}:{upper}{stride}"),
                 }
             }
@@ -352,12 +352,12 @@ fn reference(random: &mut Random, shape: &Shape, laid: &Laid, parts: &[Part]) ->
             }
             None => {
                 can_be_whole = false;
-                if laid.is_reduced { format!("1:{}", part.start + 3) } else { part.start.to_string() }
+                if layout.is_reduced { format!("1:{}", part.start + 3) } else { part.start.to_string() }
             }
         });
     }
     match can_be_whole && random.chance(60) {
-        true => laid.array.name.clone(),
-        false => laid.array.subscripted(&indices),
+        true => layout.array.name.clone(),
+        false => layout.array.subscripted(&indices),
     }
 }

@@ -83,8 +83,8 @@ pub fn store(
         2 => {
             structures.single.push(format!("real :: {name}({bounds})"));
             structures.has_other_name |= random.chance(30);
-            let of = if structures.has_other_name { "ps" } else { "s" };
-            Array { is_visible: of == "s", ..array(format!("{of}%{name}"), lower) }
+            let parent = if structures.has_other_name { "ps" } else { "s" };
+            Array { is_visible: parent == "s", ..array(format!("{parent}%{name}"), lower) }
         }
         3 => {
             structures.single.push(format!("real, allocatable :: {name}({colons})"));
@@ -92,10 +92,10 @@ pub fn store(
             Array { is_allocatable: true, ..array(format!("s%{name}"), lower) }
         }
         4 | 5 if rank > 1 && dimensions[0].is_index => {
-            let (of, components) =
+            let (parent, components) =
                 if random.chance(50) { ("e", &mut structures.elements) } else { ("w%nb", &mut structures.inner) };
             components.push(format!("real :: {name}({})", explicit(&dimensions[1..])));
-            array(format!("{of}%{name}"), [1].into_iter().chain(lower[1..].iter().copied()).collect())
+            array(format!("{parent}%{name}"), [1].into_iter().chain(lower[1..].iter().copied()).collect())
         }
         6 | 7 => {
             let target = Target::pick(random, dimensions);

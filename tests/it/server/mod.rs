@@ -69,14 +69,14 @@ impl Editor {
     }
 
     /// Waits for the first message that matches.
-    fn wait<T>(&mut self, wanted: impl Fn(&Message) -> Option<T>) -> T {
-        if let Some(at) = self.early.iter().position(|message| wanted(message).is_some()) {
-            return wanted(&self.early.remove(at).unwrap()).unwrap();
+    fn wait<T>(&mut self, extract: impl Fn(&Message) -> Option<T>) -> T {
+        if let Some(index) = self.early.iter().position(|message| extract(message).is_some()) {
+            return extract(&self.early.remove(index).unwrap()).unwrap();
         }
         loop {
             let message = self.messages.recv_timeout(PATIENCE).unwrap();
-            match wanted(&message) {
-                Some(found) => return found,
+            match extract(&message) {
+                Some(value) => return value,
                 None => self.early.push_back(message),
             }
         }
@@ -112,8 +112,8 @@ impl Editor {
 
     /// Types a text at the start of a line.
     fn insert(&mut self, path: &Path, version: i32, line: u32, text: &str) {
-        let at = json!({"line": line, "character": 0});
-        let change = json!({"range": {"start": at, "end": at}, "text": text});
+        let position = json!({"line": line, "character": 0});
+        let change = json!({"range": {"start": position, "end": position}, "text": text});
         let document = json!({"uri": uri(path), "version": version});
         self.tell("textDocument/didChange", json!({"textDocument": document, "contentChanges": [change]}));
     }
@@ -122,12 +122,12 @@ impl Editor {
     fn diagnostics(&mut self, path: &Path, version: i32) -> Vec<Value> {
         let uri = uri(path);
         self.wait(|message| match message {
-            Message::Notification(one)
-                if one.method == "textDocument/publishDiagnostics"
-                    && one.params["uri"] == *uri
-                    && one.params["version"] == version =>
+            Message::Notification(notification)
+                if notification.method == "textDocument/publishDiagnostics"
+                    && notification.params["uri"] == *uri
+                    && notification.params["version"] == version =>
             {
-                Some(one.params["diagnostics"].as_array().unwrap().clone())
+                Some(notification.params["diagnostics"].as_array().unwrap().clone())
             }
             _ => None,
         })
@@ -135,9 +135,9 @@ impl Editor {
 
     /// Returns the code actions for a line.
     fn actions(&mut self, path: &Path, line: u32) -> Vec<Value> {
-        let at = json!({"line": line, "character": 0});
+        let position = json!({"line": line, "character": 0});
         let parameters = json!({
-            "textDocument": {"uri": uri(path)}, "range": {"start": at, "end": at}, "context": {"diagnostics": []}
+            "textDocument": {"uri": uri(path)}, "range": {"start": position, "end": position}, "context": {"diagnostics": []}
         });
         self.ask("textDocument/codeAction", parameters).unwrap().as_array().unwrap().clone()
     }
@@ -178,8 +178,8 @@ fn edited(text: &str, edit: &Value, path: &Path) -> String {
 }
 
 fn titled<'a>(actions: &'a [Value], title: &str) -> &'a Value {
-    let found = actions.iter().find(|action| action["title"].as_str().unwrap().starts_with(title));
-    found.unwrap_or_else(|| panic!("no '{title}' among {actions:?}"))
+    let matching_action = actions.iter().find(|action| action["title"].as_str().unwrap().starts_with(title));
+    matching_action.unwrap_or_else(|| panic!("no '{title}' among {actions:?}"))
 }
 
 /// Returns the test kernel with the given specification.
@@ -198,11 +198,14 @@ fn diagnostics_follow_unsaved_edits() {
     editor.open(&path, &specified(RIGHT));
     assert_eq!(editor.diagnostics(&path, 1), Vec::<Value>::new());
     editor.change(&path, 2, &specified(WRONG));
-    let found = editor.diagnostics(&path, 2);
-    assert_eq!((found.len(), &found[0]["code"], &found[0]["severity"]), (1, &json!("S010"), &json!(1)));
+    let diagnostics = editor.diagnostics(&path, 2);
+    assert_eq!(
+        (diagnostics.len(), &diagnostics[0]["code"], &diagnostics[0]["severity"]),
+        (1, &json!("S010"), &json!(1))
+    );
     // The subscript that is wrong is underlined.
-    assert_eq!(found[0]["range"]["start"], json!({"line": 5, "character": 18}));
-    assert!(found[0]["message"].as_str().unwrap().contains("Inferred: stencil readOnce, backward"));
+    assert_eq!(diagnostics[0]["range"]["start"], json!({"line": 5, "character": 18}));
+    assert!(diagnostics[0]["message"].as_str().unwrap().contains("Inferred: stencil readOnce, backward"));
     // Type one character after a character that takes two UTF-16 units.
     editor.change(&path, 3, &specified(WRONG).replace("subroutine step", "! 𝔸\nsubroutine step"));
     editor.diagnostics(&path, 3);
@@ -222,15 +225,15 @@ fn shape_errors_are_reported_in_unsaved_text() {
     let folder = Folder::with(&[("a.f90", "end\n")]);
     let path = folder.path("a.f90");
     let text = specified("!= stencil readOnce, forward(depth=1, dim=1) :: a").replace("real ::", "real :: c(3),");
-    let wrong = text.replace("end do", "end do\n  c(4) = 0");
+    let faulty_source = text.replace("end do", "end do\n  c(4) = 0");
     let mut editor = Editor::start(&folder, Value::Null);
-    editor.open(&path, &wrong);
+    editor.open(&path, &faulty_source);
     let codes = |diagnostics: &[Value]| -> Vec<String> {
-        diagnostics.iter().map(|one| one["code"].as_str().unwrap().to_owned()).collect()
+        diagnostics.iter().map(|diagnostic| diagnostic["code"].as_str().unwrap().to_owned()).collect()
     };
     assert_eq!(codes(&editor.diagnostics(&path, 1)), ["S010"]);
-    let both = codes(&editor.diagnostics(&path, 1));
-    assert!(both.len() == 2 && both[0] == "S010" && both[1].starts_with('A'), "{both:?}");
+    let all_codes = codes(&editor.diagnostics(&path, 1));
+    assert!(all_codes.len() == 2 && all_codes[0] == "S010" && all_codes[1].starts_with('A'), "{all_codes:?}");
     editor.change(&path, 2, &text);
     assert_eq!(codes(&editor.diagnostics(&path, 2)), ["S010"]);
     editor.stop();
@@ -259,7 +262,8 @@ fn missing_modules_are_one_diagnostic() {
     let path = folder.path("a.f90");
     let mut editor = Editor::start(&folder, Value::Null);
     editor.open(&path, "subroutine s\n  use ocean\n  use ice\nend\nsubroutine t\n  use ocean\nend\n");
-    let messages: Vec<Value> = editor.diagnostics(&path, 1).iter().map(|one| one["message"].clone()).collect();
+    let messages: Vec<Value> =
+        editor.diagnostics(&path, 1).iter().map(|diagnostic| diagnostic["message"].clone()).collect();
     assert_eq!(messages, ["Module 'ocean' was not found\nModule 'ice' was not found"]);
     editor.stop();
 }
@@ -290,9 +294,9 @@ fn stale_uses_are_reported_on_request() {
     let mut editor = Editor::start(&folder, json!({"guard": "HEAD"}));
     editor.open(&path, user);
     assert!(editor.diagnostics(&path, 1).is_empty());
-    let told = editor.diagnostics(&path, 1);
-    assert_eq!((told.len(), &told[0]["code"]), (1, &"G002".into()), "{told:?}");
-    assert_eq!(told[0]["range"]["start"], json!({"line": 2, "character": 7}));
+    let diagnostics = editor.diagnostics(&path, 1);
+    assert_eq!((diagnostics.len(), &diagnostics[0]["code"]), (1, &"G002".into()), "{diagnostics:?}");
+    assert_eq!(diagnostics[0]["range"]["start"], json!({"line": 2, "character": 7}));
     editor.stop();
 }
 
@@ -320,10 +324,13 @@ end subroutine
     assert!(value.contains("  · ● ·\n  ● ○ ●\n  · ● ·\n"), "{value}");
     assert!(value.contains("`stencil readOnce, "), "{value}");
     // A reference that reaches the statement through a scalar counts as one of its reads.
-    let of_scalar = editor.at("textDocument/hover", &path, (5, 14));
+    let scalar_hover = editor.at("textDocument/hover", &path, (5, 14));
     // The axes follow after a rule, once the background thread has inferred them.
-    assert_eq!(of_scalar["contents"]["value"].as_str().unwrap().split("\n---\n").next(), value.split("\n---\n").next());
-    assert_eq!(of_scalar["range"]["start"], json!({"line": 5, "character": 13}));
+    assert_eq!(
+        scalar_hover["contents"]["value"].as_str().unwrap().split("\n---\n").next(),
+        value.split("\n---\n").next()
+    );
+    assert_eq!(scalar_hover["range"]["start"], json!({"line": 5, "character": 13}));
     assert_eq!(editor.at("textDocument/hover", &path, (0, 3)), Value::Null);
     editor.stop();
 }
@@ -359,8 +366,9 @@ fn inferred_specifications_are_inserted() {
     let actions = editor.actions(&path, 4);
     let inserted = edited(&text, &titled(&actions, "Insert the inferred specification")["edit"], &path);
     assert_eq!(inserted, format!("{}{}", specified(RIGHT), KERNEL.replace("step", "other")));
-    let everything = json!({"start": {"line": 0, "character": 0}, "end": {"line": 99, "character": 0}});
-    let hints = editor.ask("textDocument/inlayHint", json!({"textDocument": {"uri": uri(&path)}, "range": everything}));
+    let whole_range = json!({"start": {"line": 0, "character": 0}, "end": {"line": 99, "character": 0}});
+    let hints =
+        editor.ask("textDocument/inlayHint", json!({"textDocument": {"uri": uri(&path)}, "range": whole_range}));
     assert_eq!(hints.unwrap().as_array().unwrap().len(), 2);
     editor.change(&path, 2, &inserted);
     let symbols = editor.ask("textDocument/documentSymbol", json!({"textDocument": {"uri": uri(&path)}})).unwrap();
@@ -386,8 +394,11 @@ fn region_variables_are_found_and_renamed_across_files() {
     let mut editor = Editor::start(&folder, Value::Null);
     editor.open(&path, &user_of_regions());
     assert_eq!(editor.diagnostics(&path, 1), Vec::<Value>::new());
-    let place = editor.at("textDocument/definition", &path, (5, 26));
-    assert_eq!((&place["uri"], &place["range"]["start"]), (&json!(uri(&module)), &json!({"line": 1, "character": 15})));
+    let location = editor.at("textDocument/definition", &path, (5, 26));
+    assert_eq!(
+        (&location["uri"], &location["range"]["start"]),
+        (&json!(uri(&module)), &json!({"line": 1, "character": 15}))
+    );
     let rename = |editor: &mut Editor, name: &str| {
         let position = json!({"line": 5, "character": 26});
         let parameters = json!({"textDocument": {"uri": uri(&path)}, "position": position, "newName": name});
@@ -458,11 +469,13 @@ fn the_configuration_holds_and_is_read_again_when_it_changes() {
     assert_eq!(editor.diagnostics(&path, 1)[0]["severity"], 2);
     fs::write(&config, "nonsense = 1\n").unwrap();
     editor.tell("workspace/didChangeConfiguration", json!({"settings": null}));
-    let said = editor.wait(|message| match message {
-        Message::Notification(one) if one.method == "window/logMessage" => Some(one.params["message"].clone()),
+    let log_message = editor.wait(|message| match message {
+        Message::Notification(notification) if notification.method == "window/logMessage" => {
+            Some(notification.params["message"].clone())
+        }
         _ => None,
     });
-    assert!(said.as_str().unwrap().contains("camfort.toml:1:1"), "{said}");
+    assert!(log_message.as_str().unwrap().contains("camfort.toml:1:1"), "{log_message}");
     editor.stop();
 }
 
@@ -567,9 +580,9 @@ fn a_message_that_cannot_be_read_is_answered_and_the_next_one_is_served() {
         framed(r#"{"id": 4, "method": "shutdown"}"#),
         framed(r#"{"method": "exit"}"#),
     ];
-    let ran = Folder::with(&[]).run_with_input(&["server"], &input.concat());
-    assert_eq!(ran.status, 0, "{}", ran.notes);
-    let bodies = ran.output.split("Content-Length: ").filter_map(|message| message.split_once("\r\n\r\n"));
+    let outcome = Folder::with(&[]).run_with_input(&["server"], &input.concat());
+    assert_eq!(outcome.status, 0, "{}", outcome.notes);
+    let bodies = outcome.output.split("Content-Length: ").filter_map(|message| message.split_once("\r\n\r\n"));
     let describe = |body: Value| format!("{} {}", body["id"], body["error"]["code"]);
     let mut answers: Vec<String> = bodies.map(|(_, body)| describe(serde_json::from_str(body).unwrap())).collect();
     answers.sort();

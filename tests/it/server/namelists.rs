@@ -17,7 +17,7 @@ impl Editor {
     fn await_codes(&mut self, path: &Path, version: i32, codes: &[&str]) -> Vec<Value> {
         loop {
             let diagnostics = self.diagnostics(path, version);
-            if diagnostics.iter().map(|one| one["code"].as_str().unwrap()).eq(codes.iter().copied()) {
+            if diagnostics.iter().map(|diagnostic| diagnostic["code"].as_str().unwrap()).eq(codes.iter().copied()) {
                 return diagnostics;
             }
         }
@@ -46,12 +46,12 @@ fn open_namelist(language: &str) -> (Folder, Editor, PathBuf) {
 fn a_namelist_file_is_checked_at_each_edit_without_configuration() {
     let (_folder, mut editor, path) = open_namelist("plaintext");
     editor.change(&path, 2, &NAMELIST.replace("64", "6.4"));
-    let found = editor.diagnostics(&path, 2);
-    assert!(found.len() == 1 && found[0]["code"] == "I001", "{found:?}");
-    assert_eq!(found[0]["range"]["start"], json!({"line": 3, "character": 12}));
+    let diagnostics = editor.diagnostics(&path, 2);
+    assert!(diagnostics.len() == 1 && diagnostics[0]["code"] == "I001", "{diagnostics:?}");
+    assert_eq!(diagnostics[0]["range"]["start"], json!({"line": 3, "character": 12}));
     editor.change(&path, 3, &NAMELIST.replace("steps = 10", "steps = 0"));
-    let found = editor.diagnostics(&path, 3);
-    assert!(found.len() == 1 && found[0]["code"] == "I002", "{found:?}");
+    let diagnostics = editor.diagnostics(&path, 3);
+    assert!(diagnostics.len() == 1 && diagnostics[0]["code"] == "I002", "{diagnostics:?}");
     editor.change(&path, 4, NAMELIST);
     assert_eq!(editor.diagnostics(&path, 4), Vec::<Value>::new());
     editor.stop();
@@ -111,9 +111,9 @@ fn a_name_leads_to_its_declaration() {
     for (position, file, line, character) in
         [((2, 4), "settings.f90", 6, 13), ((3, 8), "settings.f90", 3, 15), ((5, 3), "main.f90", 5, 12)]
     {
-        let found = editor.at("textDocument/definition", &path, position);
-        assert_eq!(found[0]["uri"], uri(&folder.path(file)));
-        assert_eq!(found[0]["range"]["start"], json!({"line": line, "character": character}));
+        let locations = editor.at("textDocument/definition", &path, position);
+        assert_eq!(locations[0]["uri"], uri(&folder.path(file)));
+        assert_eq!(locations[0]["range"]["start"], json!({"line": line, "character": character}));
     }
     editor.stop();
 }
@@ -151,9 +151,9 @@ fn data_files_are_checked_against_the_program_of_the_configuration() {
     editor.open_as(&data, "plaintext", "&run n = 4 /\n");
     assert!(editor.diagnostics(&data, 1).is_empty());
     editor.change(&data, 2, "&run n = 4\n stesp = -3, n = 0 /\n");
-    let found = editor.await_codes(&data, 2, &["I005", "I002"]);
-    assert_eq!(found[1]["range"]["start"], json!({"line": 1, "character": 17}));
-    assert!(found[1]["message"].as_str().unwrap().contains("n must be positive"), "{found:?}");
+    let diagnostics = editor.await_codes(&data, 2, &["I005", "I002"]);
+    assert_eq!(diagnostics[1]["range"]["start"], json!({"line": 1, "character": 17}));
+    assert!(diagnostics[1]["message"].as_str().unwrap().contains("n must be positive"), "{diagnostics:?}");
     editor.open_as(&notes, "plaintext", "b(i = 1\n");
     assert!(editor.diagnostics(&notes, 1).is_empty());
     editor.stop();

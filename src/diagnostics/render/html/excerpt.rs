@@ -57,17 +57,18 @@ pub(super) fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> V
     marks.extend(finding.repeats.iter().take(MAX_REPEATS_SHOWN).map(unlabelled));
     // Where marks overlap, the first one decides the style.
     marks.sort_by_key(|mark| !mark.is_primary);
-    let own = &finding.location;
+    let finding_location = &finding.location;
     let mut seen = HashSet::new();
-    let files = std::iter::once(own).chain(marks.iter().map(|mark| &mark.location)).map(|location| &location.path);
+    let files =
+        std::iter::once(finding_location).chain(marks.iter().map(|mark| &mark.location)).map(|location| &location.path);
     let excerpt = |text: &SourceText| {
         let marks: Vec<&Mark> = marks.iter().filter(|mark| mark.location.path == text.path).collect();
-        let is_own = text.path == own.path;
-        let shown = marks.iter().map(|mark| &mark.location).chain(is_own.then_some(own));
-        let numbers: BTreeSet<u32> = shown.flat_map(|location| lines_around(text, location)).collect();
+        let is_finding_file = text.path == finding_location.path;
+        let locations = marks.iter().map(|mark| &mark.location).chain(is_finding_file.then_some(finding_location));
+        let numbers: BTreeSet<u32> = locations.flat_map(|location| lines_around(text, location)).collect();
         let follows_gap = |number: u32| numbers.first() != Some(&number) && !numbers.contains(&(number - 1));
         FileExcerpt {
-            path: (!is_own).then(|| printable(&paths::relative_text(root, &text.path)).into_owned()),
+            path: (!is_finding_file).then(|| printable(&paths::relative_text(root, &text.path)).into_owned()),
             lines: numbers.iter().map(|&number| line(text, number, follows_gap(number), &marks)).collect(),
         }
     };

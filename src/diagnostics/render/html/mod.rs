@@ -75,19 +75,19 @@ fn render(source: &'static str, contexts: impl ExactSizeIterator<Item = Value>) 
 }
 
 fn finding_context(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -> Value {
-    let shown = |text: &str| printable(text).into_owned();
+    let sanitise = |text: &str| printable(text).into_owned();
     context! {
         code => finding.rule.code,
         name => finding.rule.name,
         severity => finding.severity.name(),
-        path => shown(&paths::relative_text(root, &finding.location.path)),
+        path => sanitise(&paths::relative_text(root, &finding.location.path)),
         line => finding.location.start.line,
-        message => shown(&finding.message),
+        message => sanitise(&finding.message),
         excerpts => Serde(texts.map(|texts| excerpt::excerpts(root, texts, finding)).unwrap_or_default()),
         comparison => finding.comparison.as_deref().map(comparison_context),
-        remarks => finding.remarks().map(shown).collect::<Vec<_>>(),
-        inferred => finding.inferred().map(shown).collect::<Vec<_>>(),
-        help => finding.help.as_deref().map(shown),
+        remarks => finding.remarks().map(sanitise).collect::<Vec<_>>(),
+        inferred => finding.inferred().map(sanitise).collect::<Vec<_>>(),
+        help => finding.help.as_deref().map(sanitise),
     }
 }
 

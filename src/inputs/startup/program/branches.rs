@@ -22,12 +22,17 @@ pub(super) fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
         return Vec::new();
     }
     let is_open = |word: &str| {
-        let is_macro = word.starts_with(|it: char| it.is_alphabetic() || it == '_')
+        let is_macro = word.starts_with(|character: char| character.is_alphabetic() || character == '_')
             && !matches!(word, "if" | "ifdef" | "ifndef" | "elif" | "else" | "defined");
-        is_macro && options.defines.iter().chain(&options.undefines).all(|it| it.split('=').next() != Some(word))
+        is_macro
+            && options
+                .defines
+                .iter()
+                .chain(&options.undefines)
+                .all(|definition| definition.split('=').next() != Some(word))
     };
     let text = view.texts().root();
-    let (mut found, mut enclosing) = (Vec::new(), Vec::<(u32, String)>::new());
+    let (mut branches, mut enclosing) = (Vec::new(), Vec::<(u32, String)>::new());
     for number in 1..=text.line_count() {
         let Some(directive) = text.line(number).trim_ascii().strip_prefix(b"#") else { continue };
         let directive = String::from_utf8_lossy(directive);
@@ -40,10 +45,10 @@ pub(super) fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
             if directive.starts_with("el") {
                 enclosing.push((number, format!("{directives} {directive}")));
             }
-            if directives.split(|it: char| !it.is_alphanumeric() && it != '_').any(is_open) {
-                found.push(BuildBranch { lines: first..number, directives });
+            if directives.split(|character: char| !character.is_alphanumeric() && character != '_').any(is_open) {
+                branches.push(BuildBranch { lines: first..number, directives });
             }
         }
     }
-    found
+    branches
 }

@@ -60,25 +60,32 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             return changed;
         }
         let effects: Option<Vec<Rc<DirectChanges>>> =
-            callees.iter().map(|it| self.own(it.procedure).filter(|_| !it.is_entry)).collect();
+            callees.iter().map(|callee| self.own(callee.procedure).filter(|_| !callee.is_entry)).collect();
         let Some(effects) = effects.filter(|effects| !effects.is_empty()) else {
             return [changed, call.changes.clone()].concat();
         };
-        let is_changed = |position: usize| effects.iter().any(|it| it.arguments.contains(&position));
+        let is_changed = |position: usize| effects.iter().any(|changes| changes.arguments.contains(&position));
         let has_positions = !call.arguments.is_empty() && call.presence.1 == Presence::Absent;
-        if !has_positions && effects.iter().any(|it| !it.arguments.is_empty()) {
+        if !has_positions && effects.iter().any(|changes| !changes.arguments.is_empty()) {
             changed.extend(&call.changes);
         }
         for (_, argument) in call.arguments.iter().enumerate().filter(|(position, _)| is_changed(*position)) {
             let ActualArgument::Variable(owner, path) = argument else {
                 changed.extend(&call.parts);
-                changed.extend(if let ActualArgument::Value(place) = argument { variable_of(place) } else { None });
+                changed.extend(if let ActualArgument::Value(reference) = argument {
+                    variable_of(reference)
+                } else {
+                    None
+                });
                 continue;
             };
             let is_part = |variable: &&DataVariableId| {
-                let own = &code.variables[variable.index()];
-                own.owner == *owner
-                    && own.path.strip_prefix(path).is_some_and(|it| it.is_empty() || it.starts_with(['%', '(']))
+                let declaration = &code.variables[variable.index()];
+                declaration.owner == *owner
+                    && declaration
+                        .path
+                        .strip_prefix(path)
+                        .is_some_and(|rest| rest.is_empty() || rest.starts_with(['%', '(']))
             };
             changed.extend(call.changes.iter().filter(is_part));
         }
@@ -126,14 +133,16 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         let program = self.program;
         let NodeKind::Read(read) = &program.code(procedure).nodes[node].kind else { return Vec::new() };
         let members = program.group(procedure, &read.form).into_iter().flat_map(|(_, members)| members);
-        let of_modules = members.filter(|(_, member)| matches!(member.owner, Owner::Module(_)));
-        of_modules.map(|(_, it)| self.slots.slot(SlotTable::key(program, procedure, &it.owner, &it.path), it)).collect()
+        let module_members = members.filter(|(_, member)| matches!(member.owner, Owner::Module(_)));
+        module_members
+            .map(|(_, member)| self.slots.slot(SlotTable::key(program, procedure, &member.owner, &member.path), member))
+            .collect()
     }
 
     /// Returns the direct effects of a procedure, or `None` if they are still being computed because of recursion.
     fn own(&mut self, procedure: ProcedureNumber) -> Option<Rc<DirectChanges>> {
-        if let Some(known) = self.own.get(&procedure) {
-            return known.clone();
+        if let Some(cached_changes) = self.own.get(&procedure) {
+            return cached_changes.clone();
         }
         if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return None;
@@ -149,7 +158,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         }
         // A change through a pointer is not seen as a change of the pointer.
         for (variable, _) in
-            code.variables.iter().zip(is_changed).filter(|(it, changed)| *changed || it.variable.is_opaque)
+            code.variables.iter().zip(is_changed).filter(|(variable, changed)| *changed || variable.variable.is_opaque)
         {
             if let Owner::Dummy(position) = variable.owner {
                 effects.arguments.insert(position);
@@ -166,16 +175,16 @@ impl<'p, 'f> EffectTable<'p, 'f> {
 
     /// Returns the effects of a procedure and all procedures that it may call.
     pub(crate) fn summary(&mut self, procedure: ProcedureNumber) -> Rc<ChangeSummary> {
-        if let Some(known) = self.transitive.get(&procedure) {
-            return Rc::clone(known);
+        if let Some(cached_summary) = self.transitive.get(&procedure) {
+            return Rc::clone(cached_summary);
         }
         let mut summary = ChangeSummary::default();
-        let (mut met, mut pending) = (FxHashSet::from_iter([procedure]), vec![procedure]);
+        let (mut visited, mut pending) = (FxHashSet::from_iter([procedure]), vec![procedure]);
         while let Some(next) = pending.pop() {
-            let own = self.own(next).unwrap_or_default();
-            summary.slots.extend(&own.summary.slots);
-            summary.is_doubtful |= own.summary.is_doubtful;
-            pending.extend(self.program.called(next).filter(|&callee| met.insert(callee)));
+            let direct_changes = self.own(next).unwrap_or_default();
+            summary.slots.extend(&direct_changes.summary.slots);
+            summary.is_doubtful |= direct_changes.summary.is_doubtful;
+            pending.extend(self.program.called(next).filter(|&callee| visited.insert(callee)));
         }
         summary.slots.sort_unstable();
         summary.slots.dedup();

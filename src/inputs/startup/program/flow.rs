@@ -73,7 +73,8 @@ impl FlowTable {
         }
         let is_end =
             |node: &CodeNodeId| matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Lost);
-        let alive = reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|it| !is_fatal_call[it]);
+        let alive =
+            reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| !is_fatal_call[node]);
         let is_doomed: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
         let loops = loops(&code.nodes, &order, (&rank, &predecessors), &is_doomed);
         let is_placeholder = is_doomed[code.entry] && program.is_placeholder(procedure);
@@ -106,7 +107,8 @@ fn loops(
     let mut loops: FxHashMap<CodeNodeId, LoopBody> = FxHashMap::default();
     // Inner loops come first.
     for &head in order.iter().rev() {
-        let ends: Vec<CodeNodeId> = predecessors[head].iter().copied().filter(|&it| rank[it] >= rank[head]).collect();
+        let ends: Vec<CodeNodeId> =
+            predecessors[head].iter().copied().filter(|&predecessor| rank[predecessor] >= rank[head]).collect();
         if ends.is_empty() && !matches!(graph[head].kind, NodeKind::Do(_)) {
             continue;
         }

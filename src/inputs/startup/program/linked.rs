@@ -74,13 +74,17 @@ impl<'f> LinkedProgram<'f> {
             program.first.push(program.procedures.len());
             program.procedures.extend(file.code.procedures.iter().map(|procedure| (index, procedure)));
         }
-        let mut namesakes: FxHashMap<&str, Vec<LinkedCallee>> = FxHashMap::default();
-        for (procedure, &(_, code)) in program.procedures.iter().enumerate().filter(|(_, it)| it.1.module.is_some()) {
-            namesakes.entry(&code.name).or_default().push(LinkedCallee { procedure, is_entry: false });
+        let mut versions_by_name: FxHashMap<&str, Vec<LinkedCallee>> = FxHashMap::default();
+        for (procedure, &(_, code)) in
+            program.procedures.iter().enumerate().filter(|(_, entry)| entry.1.module.is_some())
+        {
+            versions_by_name.entry(&code.name).or_default().push(LinkedCallee { procedure, is_entry: false });
         }
         // A USE of a module that has several versions leaves its procedures undeclared. A call may invoke any version.
         let module = |callee: &LinkedCallee| &program.code(callee.procedure).module;
-        namesakes.retain(|_, all| all.len() > 1 && all.iter().all(|callee| module(callee) == module(&all[0])));
+        versions_by_name.retain(|_, versions| {
+            versions.len() > 1 && versions.iter().all(|callee| module(callee) == module(&versions[0]))
+        });
         for number in 0..program.procedures.len() {
             let (file, code) = program.procedures[number];
             for (node, kind) in code.nodes.iter().map(|node| &node.kind).enumerate() {
@@ -89,7 +93,7 @@ impl<'f> LinkedProgram<'f> {
                 {
                     let mut callees = program.resolve(&files[file], &call.callee);
                     if callees.is_empty() {
-                        callees.extend(namesakes.get(call.written.as_str()).into_iter().flatten());
+                        callees.extend(versions_by_name.get(call.written.as_str()).into_iter().flatten());
                     }
                     program.callees.insert((number, node), callees);
                 }
@@ -114,10 +118,13 @@ impl<'f> LinkedProgram<'f> {
     /// cannot. Such a procedure is often a stub that some builds replace.
     pub(crate) fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
         let can_fail = |code: &ProcedureCode| code.nodes.iter().any(|node| matches!(node.kind, NodeKind::Fail(_)));
-        let own = self.code(procedure);
-        let is_replacement =
-            |other: &ProcedureCode| other.name == own.name && other.module == own.module && !can_fail(other);
-        own.module.is_some() && can_fail(own) && self.procedures.iter().any(|(_, other)| is_replacement(other))
+        let own_code = self.code(procedure);
+        let is_replacement = |candidate: &ProcedureCode| {
+            candidate.name == own_code.name && candidate.module == own_code.module && !can_fail(candidate)
+        };
+        own_code.module.is_some()
+            && can_fail(own_code)
+            && self.procedures.iter().any(|(_, candidate)| is_replacement(candidate))
     }
 
     /// Returns the number of procedures.
@@ -192,13 +199,14 @@ impl<'f> LinkedProgram<'f> {
         let (file, code) = self.procedures[procedure];
         // The first node is that of the END statement.
         let end = code.nodes.first().map_or(0, |node| node.site.line);
-        let is_around = move |branch: &&BuildBranch| branch.lines.contains(&site.line) && !branch.lines.contains(&end);
+        let encloses_site =
+            move |branch: &&BuildBranch| branch.lines.contains(&site.line) && !branch.lines.contains(&end);
         self.files[file]
             .branches
             .iter()
             .filter(move |_| site.file == 0)
-            .filter(is_around)
-            .map(|it| it.directives.as_str())
+            .filter(encloses_site)
+            .map(|branch| branch.directives.as_str())
     }
 
     /// Formats a line of a procedure as `file:line`.

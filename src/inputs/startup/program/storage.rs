@@ -60,13 +60,13 @@ impl<'f> SlotTable<'f> {
             matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
         let is_opaque = is_irregular || declaration.variable.is_opaque;
         if let Some(&slot) = self.by_key.get(&key) {
-            let known = &mut self.slots[slot / 2];
-            let types = known.declaration.variable.data_type.zip(declaration.variable.data_type);
-            let is_scalar = |it: &CodeVariable| it.variable.bounds.is_empty();
-            let is_alike = types.is_none_or(|(one, other)| {
-                one.is_like(other) && is_scalar(known.declaration) == is_scalar(declaration)
+            let existing_slot = &mut self.slots[slot / 2];
+            let types = existing_slot.declaration.variable.data_type.zip(declaration.variable.data_type);
+            let is_scalar = |variable: &CodeVariable| variable.variable.bounds.is_empty();
+            let is_compatible = types.is_none_or(|(existing_type, new_type)| {
+                existing_type.is_like(new_type) && is_scalar(existing_slot.declaration) == is_scalar(declaration)
             });
-            known.is_opaque |= is_opaque || !is_alike;
+            existing_slot.is_opaque |= is_opaque || !is_compatible;
             return slot;
         }
         let slot = 2 * self.slots.len();
@@ -87,8 +87,8 @@ impl<'f> SlotTable<'f> {
     pub(crate) fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
         let StorageSlot { key, declaration, .. } = self.get(slot);
         let root = key.split(['%', '(']).next().filter(|_| declaration.variable.data_type.is_none());
-        let is_part = move |other: &SlotNumber| {
-            self.get(*other).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']))
+        let is_part = move |candidate: &SlotNumber| {
+            self.get(*candidate).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']))
         };
         let family = root.and_then(|root| self.components.get(root)).into_iter().flatten();
         std::iter::once(slot).chain(family.copied().filter(is_part))

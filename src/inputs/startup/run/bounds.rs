@@ -14,13 +14,13 @@ impl Machine<'_, '_> {
     /// Checks the array references of an assignment or a READ. References in conditions are not checked, because
     /// another operand often guards them.
     pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
-        if let NodeKind::Assign(place, value, _) = kind {
-            self.check_references(state, place, site);
+        if let NodeKind::Assign(target, value, _) = kind {
+            self.check_references(state, target, site);
             self.check_references(state, value, site);
         } else if let NodeKind::Read(read) = kind {
             for item in &read.items {
-                if let InputItem::Reference(place, _) = item {
-                    self.check_references(state, place, site);
+                if let InputItem::Reference(reference, _) = item {
+                    self.check_references(state, reference, site);
                 }
             }
         }
@@ -57,8 +57,8 @@ impl Machine<'_, '_> {
             let mut last = first;
             if (ranges >> dimension) & 1 == 1 {
                 let (Some(end), Some(SymbolicValue::OMITTED)) = (subscripts.next(), subscripts.next()) else { return };
-                let or = |given, bound| if given == SymbolicValue::OMITTED { bound } else { given };
-                (first, last) = (or(first, bounds[0]), or(end, bounds[1]));
+                let or_default = |subscript, bound| if subscript == SymbolicValue::OMITTED { bound } else { subscript };
+                (first, last) = (or_default(first, bounds[0]), or_default(end, bounds[1]));
                 let is_filled = self.builder().binary(DataOperator::LessEqual, first, last);
                 has_elements = self.builder().and(has_elements, is_filled);
             }
@@ -78,13 +78,13 @@ impl Machine<'_, '_> {
             {
                 continue;
             }
-            let places = self.subscript_tests.entry(is_outside).or_default();
-            *places += 1;
-            if *places <= MAX_PLACES {
+            let occurrences = self.subscript_tests.entry(is_outside).or_default();
+            *occurrences += 1;
+            if *occurrences <= MAX_PLACES {
                 let consequence =
                     if builder.has_input(operands[1]) { Consequence::AllocatedBound } else { Consequence::FixedBound };
-                let when = self.builder().and(has_elements, is_outside);
-                self.fail(state, when, (site, &self.declaration(array).variable.name), consequence);
+                let condition = self.builder().and(has_elements, is_outside);
+                self.fail(state, condition, (site, &self.declaration(array).variable.name), consequence);
             }
         }
     }
@@ -103,8 +103,13 @@ impl Machine<'_, '_> {
             let is_input = matches!(builder.graph.parts(pair[1]), Some((ValueOperation::Input(_), _)));
             if is_input && builder.as_integer(pair[0]) == Some(1) {
                 let zero = builder.integer(0);
-                let when = builder.binary(DataOperator::Less, pair[1], zero);
-                self.fail(state, when, (site, &self.declaration(array).variable.name), Consequence::NegativeExtent);
+                let condition = builder.binary(DataOperator::Less, pair[1], zero);
+                self.fail(
+                    state,
+                    condition,
+                    (site, &self.declaration(array).variable.name),
+                    Consequence::NegativeExtent,
+                );
             }
         }
         let slot = self.slot(array);

@@ -54,10 +54,12 @@ impl<'f> Machine<'_, 'f> {
                 self.check_references(&state, section, site);
             }
         }
-        let only =
-            self.program.only_callee(caller, node).filter(|&it| !self.flows.flow(self.program, it).is_placeholder);
-        let Some(callee) = only.filter(|&callee| self.is_affordable(callee)) else {
-            if only.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
+        let only_callee = self
+            .program
+            .only_callee(caller, node)
+            .filter(|&callee| !self.flows.flow(self.program, callee).is_placeholder);
+        let Some(callee) = only_callee.filter(|&callee| self.is_affordable(callee)) else {
+            if only_callee.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
                 self.fail(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
                 return None;
             }
@@ -100,7 +102,7 @@ impl<'f> Machine<'_, 'f> {
     /// Returns whether the limits allow a callee to be executed.
     pub(super) fn is_affordable(&self, callee: ProcedureNumber) -> bool {
         if limits::reached!(MAX_DEPTH, self.frames.len() >= MAX_DEPTH)
-            || self.frames.iter().any(|it| it.procedure == callee)
+            || self.frames.iter().any(|frame| frame.procedure == callee)
         {
             return false;
         }
@@ -113,7 +115,9 @@ impl<'f> Machine<'_, 'f> {
     fn alias(&mut self, argument: &ActualArgument) -> Option<String> {
         let ActualArgument::Variable(owner, path) = argument else { return None };
         // The slot must be created from the caller's declaration, which has the initial value and the true bounds.
-        if let Some(index) = self.frame().code.variables.iter().position(|it| it.path == *path && it.owner == *owner) {
+        if let Some(index) =
+            self.frame().code.variables.iter().position(|variable| variable.path == *path && variable.owner == *owner)
+        {
             self.slot(DataVariableId(index as u32));
         }
         Some(self.key(owner, path))
@@ -127,7 +131,8 @@ impl<'f> Machine<'_, 'f> {
             // Without the callee's interface, keyword arguments have no positions.
             Presence::Unknown if position >= call.arguments.len() && !call.keywords.is_empty() => {
                 let mut variables = self.program.code(callee).variables.iter();
-                let dummy = variables.find(|it| it.owner == Owner::Dummy(position) && it.path.is_empty())?;
+                let dummy =
+                    variables.find(|variable| variable.owner == Owner::Dummy(position) && variable.path.is_empty())?;
                 (!call.keywords.contains(&dummy.variable.name)).then_some(false)
             }
             Presence::Unknown => None,
@@ -147,8 +152,9 @@ impl<'f> Machine<'_, 'f> {
     /// slot, unless the argument is an array or unused.
     fn copy_in(&mut self, state: &mut PathState, argument: &CopiedArgument<'_>) -> Option<SlotNumber> {
         let variables = &self.frame().code.variables;
-        let index =
-            variables.iter().position(|it| it.owner == Owner::Dummy(argument.position) && it.path.is_empty())?;
+        let index = variables
+            .iter()
+            .position(|variable| variable.owner == Owner::Dummy(argument.position) && variable.path.is_empty())?;
         let slot = self.slot(DataVariableId(index as u32));
         let is_array = matches!(argument.expression, DataExpression::Section(..) | DataExpression::Array(_));
         match variables[index].variable.bounds.as_slice() {
@@ -206,7 +212,9 @@ impl<'f> Machine<'_, 'f> {
             }
         }
         if is_inexact {
-            unknown.extend(self.effects.changed(caller, node).into_iter().filter(|it| call.parts.contains(it)));
+            unknown.extend(
+                self.effects.changed(caller, node).into_iter().filter(|variable| call.parts.contains(variable)),
+            );
         }
         self.forget_variables(state, &unknown, false);
         if let Some(variable) = call.result {

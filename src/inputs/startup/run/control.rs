@@ -55,7 +55,7 @@ impl<'f> Machine<'_, 'f> {
     pub(super) fn advance(&mut self, paths: &mut LivePaths, is_inside: &dyn Fn(CodeNodeId) -> bool) {
         let flow = Rc::clone(&self.frame().flow);
         while let Some(node) =
-            paths.0.iter().map(|(node, _)| *node).filter(|&it| is_inside(it)).min_by_key(|&it| flow.rank[it])
+            paths.0.iter().map(|(node, _)| *node).filter(|&node| is_inside(node)).min_by_key(|&node| flow.rank[node])
         {
             self.trace.steps += paths.0.len();
             if limits::exceeds!(self.trace.steps, MAX_STEPS) || limits::exceeds!(paths.0.len(), MAX_PATHS) {
@@ -92,34 +92,34 @@ impl<'f> Machine<'_, 'f> {
     /// Executes a node. A statement in an `#if` branch that another build may omit is executed under an unknown
     /// condition.
     pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
-        let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
-        if let Some(message) = self.handler_failure(own, &state) {
-            self.fail(&state, SymbolicValue::TRUE, (own.site, message), Consequence::Stop);
+        let (procedure, code_node) = (self.frame().procedure, &self.frame().code.nodes[node]);
+        if let Some(message) = self.handler_failure(code_node, &state) {
+            self.fail(&state, SymbolicValue::TRUE, (code_node.site, message), Consequence::Stop);
             return Vec::new();
         }
         let has_effect =
-            matches!(own.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
+            matches!(code_node.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
         let mut is_compiled = SymbolicValue::TRUE;
-        for directives in self.program.branches(procedure, own.site).filter(|_| has_effect) {
+        for directives in self.program.branches(procedure, code_node.site).filter(|_| has_effect) {
             let branch = *self.build.entry(directives).or_insert_with(|| self.trace.builder.unknown());
             is_compiled = self.builder().and(is_compiled, branch);
         }
         let [compiled, skipped] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
         let mut next = compiled.map_or(Vec::new(), |state| self.execute(node, state));
-        next.extend(successors(&own.kind).first().copied().zip(skipped));
+        next.extend(successors(&code_node.kind).first().copied().zip(skipped));
         next
     }
 
     fn execute(&mut self, node: CodeNodeId, mut state: PathState) -> Vec<(CodeNodeId, PathState)> {
-        let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
-        self.check_subscripts(&state, &own.kind, own.site);
+        let (procedure, code_node) = (self.frame().procedure, &self.frame().code.nodes[node]);
+        self.check_subscripts(&state, &code_node.kind, code_node.site);
         if self.effects.is_doubtful(procedure, node) {
             self.add_doubt(&state);
         }
-        match &own.kind {
+        match &code_node.kind {
             NodeKind::Pass(_) | NodeKind::Again(_) | NodeKind::Do(_) => {}
-            NodeKind::Assign(place, value, _) => self.assign(&mut state, place, value),
-            NodeKind::Allocate(array, bounds, _) => self.allocate(&mut state, *array, bounds, own.site),
+            NodeKind::Assign(target, value, _) => self.assign(&mut state, target, value),
+            NodeKind::Allocate(array, bounds, _) => self.allocate(&mut state, *array, bounds, code_node.site),
             NodeKind::Forget(variables, _) => self.forget_variables(&mut state, variables, false),
             NodeKind::Open(open) => self.open(&mut state, open),
             NodeKind::Position(unit, positioning, _) => {
@@ -128,14 +128,16 @@ impl<'f> Machine<'_, 'f> {
                     self.connections.remove(&unit);
                 }
             }
-            NodeKind::Branch(condition, then, otherwise) => {
-                return self.branch(state, node, condition, [*then, *otherwise]);
+            NodeKind::Branch(condition, then_node, else_node) => {
+                return self.branch(state, node, condition, [*then_node, *else_node]);
             }
             NodeKind::Read(read) => return self.read(state, node, read),
             NodeKind::Call(call) => {
-                return self.call(state, node, call).map(|it| (call.next, it)).into_iter().collect();
+                return self.call(state, node, call).map(|next_state| (call.next, next_state)).into_iter().collect();
             }
-            NodeKind::Fail(message) => self.fail(&state, SymbolicValue::TRUE, (own.site, message), Consequence::Stop),
+            NodeKind::Fail(message) => {
+                self.fail(&state, SymbolicValue::TRUE, (code_node.site, message), Consequence::Stop)
+            }
             NodeKind::Stop => self.end_path(&state),
             NodeKind::Return => return vec![(RETURNED, state)],
             NodeKind::Lost => {
@@ -144,7 +146,7 @@ impl<'f> Machine<'_, 'f> {
                 return vec![(RETURNED, state)];
             }
         }
-        successors(&own.kind).first().map(|&next| (next, state)).into_iter().collect()
+        successors(&code_node.kind).first().map(|&next| (next, state)).into_iter().collect()
     }
 
     fn branch(
@@ -157,22 +159,22 @@ impl<'f> Machine<'_, 'f> {
         let (code, condition) = (self.frame().code, self.value(&state, condition));
         // The first node is the END statement, which is not an early return.
         let returns = |target: CodeNodeId| target > 0 && code.nodes[target].kind == NodeKind::Return;
-        let roles =
-            [targets[1], targets[0]].map(|other| if returns(other) { LiteralRole::Likely } else { LiteralRole::Test });
+        let roles = [targets[1], targets[0]]
+            .map(|other_target| if returns(other_target) { LiteralRole::Likely } else { LiteralRole::Test });
         for side in [true, false] {
             let Some(message) = code.messages.get(&(node, side)) else { continue };
-            let mut holds = if side { condition } else { self.builder().not(condition) };
+            let mut guard = if side { condition } else { self.builder().not(condition) };
             // An error message under `if (rank == 0)` belongs to the enclosing test, unless that test has its own.
             if let Some(test) = state.path.last()
-                && holds != SymbolicValue::FALSE
-                && !self.trace.builder.has_input(holds)
+                && guard != SymbolicValue::FALSE
+                && !self.trace.builder.has_input(guard)
                 && is_error_message(message)
                 && self.trace.messages.last().is_none_or(|(last, _)| *last != test.condition)
             {
-                holds = test.condition;
+                guard = test.condition;
             }
-            if self.trace.builder.has_input(holds) {
-                self.trace.messages.push((holds, message));
+            if self.trace.builder.has_input(guard) {
+                self.trace.messages.push((guard, message));
             }
         }
         let states = self.fork(state, condition, roles);

@@ -13,8 +13,8 @@ impl MergeContext for Machine<'_, '_> {
     }
 
     fn initial(&mut self, slot: SlotNumber) -> SymbolicValue {
-        if let Some(&known) = self.initial_values.get(&slot) {
-            return known;
+        if let Some(&cached_value) = self.initial_values.get(&slot) {
+            return cached_value;
         }
         let declaration = self.effects.slots.get(slot).declaration;
         // Only a main program starts with the declared values. A named constant always has its value.
@@ -68,8 +68,8 @@ impl Machine<'_, '_> {
 
     /// Returns the bounds of an array of the current procedure.
     pub(super) fn bounds(&mut self, state: &PathState, array: DataVariableId) -> SymbolicValue {
-        let (slot, own) = (self.slot(array), &self.declaration(array).variable);
-        if let Some(bounds) = self.constant_bounds(own) {
+        let (slot, variable) = (self.slot(array), &self.declaration(array).variable);
+        if let Some(bounds) = self.constant_bounds(variable) {
             return bounds;
         }
         // A dummy argument has the extent of its actual argument.
@@ -80,9 +80,9 @@ impl Machine<'_, '_> {
             Some((ValueOperation::Array, &[lower, _])) => self.trace.builder.as_integer(lower),
             _ => None,
         };
-        match own.bounds.as_slice() {
-            _ if is_allocated(own) && is_allocated(actual) => bounds,
-            [[Some(own), _]] if lower == Some((*own).into()) => bounds,
+        match variable.bounds.as_slice() {
+            _ if is_allocated(variable) && is_allocated(actual) => bounds,
+            [[Some(declared_lower), _]] if lower == Some((*declared_lower).into()) => bounds,
             _ => self.builder().unknown(),
         }
     }
@@ -146,7 +146,7 @@ impl Machine<'_, '_> {
             }
             DataExpression::Or(parts) => {
                 let parts = self.values(state, parts).into_iter();
-                return parts.fold(SymbolicValue::FALSE, |any, part| self.builder().or(any, part));
+                return parts.fold(SymbolicValue::FALSE, |disjunction, part| self.builder().or(disjunction, part));
             }
             DataExpression::Negate(operand) => (ValueOperation::Negate, vec![self.value(state, operand)]),
             DataExpression::Binary(operator, left, right) => {
@@ -199,46 +199,47 @@ impl Machine<'_, '_> {
             DataExpression::Binary(operator, left, right) => {
                 operator.opposite().is_none() && self.is_default_integer(left) && self.is_default_integer(right)
             }
-            _ => variable_of(expression)
-                .is_some_and(|it| matches!(self.declaration(it).variable.data_type, Some(DataType::Integer(..=4)))),
+            _ => variable_of(expression).is_some_and(|variable| {
+                matches!(self.declaration(variable).variable.data_type, Some(DataType::Integer(..=4)))
+            }),
         }
     }
 
     /// Executes an assignment.
-    pub(super) fn assign(&mut self, state: &mut PathState, place: &DataExpression, expression: &DataExpression) {
+    pub(super) fn assign(&mut self, state: &mut PathState, target: &DataExpression, expression: &DataExpression) {
         let value = self.value(state, expression);
-        let to = variable_of(place).and_then(|variable| self.declaration(variable).variable.data_type);
-        let is_copy = variable_of(expression).is_some_and(|it| self.declaration(it).variable.data_type == to);
-        let fits = matches!(to, Some(DataType::Integer(4..))) && self.is_default_integer(expression);
-        if fits || is_copy && to != Some(DataType::Character(None)) {
-            self.store(state, place, value);
+        let to = variable_of(target).and_then(|variable| self.declaration(variable).variable.data_type);
+        let is_copy = variable_of(expression).is_some_and(|source| self.declaration(source).variable.data_type == to);
+        let is_representable = matches!(to, Some(DataType::Integer(4..))) && self.is_default_integer(expression);
+        if is_representable || is_copy && to != Some(DataType::Character(None)) {
+            self.store(state, target, value);
         } else {
-            self.store_converted(state, place, value);
+            self.store_converted(state, target, value);
         }
     }
 
     /// Converts a value to the type of a variable, and stores the result in the variable, element, section or substring
-    /// `place`.
-    pub(super) fn store_converted(&mut self, state: &mut PathState, place: &DataExpression, value: SymbolicValue) {
-        let Some(variable) = variable_of(place) else { return };
+    /// `target`.
+    pub(super) fn store_converted(&mut self, state: &mut PathState, target: &DataExpression, value: SymbolicValue) {
+        let Some(variable) = variable_of(target) else { return };
         // The actual argument has the length of a string.
         let slot = self.slot(variable);
         let value = match self.effects.slots.get(slot).declaration.variable.data_type {
             Some(to) => self.converted(value, to),
             None => self.builder().unknown(),
         };
-        self.store(state, place, value);
+        self.store(state, target, value);
     }
 
-    /// Stores a value in the variable, element, section or substring `place`.
-    pub(super) fn store(&mut self, state: &mut PathState, place: &DataExpression, mut value: SymbolicValue) {
-        let Some(variable) = variable_of(place) else { return };
+    /// Stores a value in the variable, element, section or substring `target`.
+    pub(super) fn store(&mut self, state: &mut PathState, target: &DataExpression, mut value: SymbolicValue) {
+        let Some(variable) = variable_of(target) else { return };
         let (slot, declaration) = (self.slot(variable), &self.declaration(variable).variable);
-        if declaration.data_type.is_none() || matches!(place, DataExpression::Substring(..)) {
+        if declaration.data_type.is_none() || matches!(target, DataExpression::Substring(..)) {
             return self.forget(state, slot, false);
         }
         if !declaration.bounds.is_empty() {
-            let (ranges, mut operands) = self.selection(state, variable, place);
+            let (ranges, mut operands) = self.selection(state, variable, target);
             operands.insert(0, value);
             value = self.builder().operation(ValueOperation::Store(ranges), operands);
         }

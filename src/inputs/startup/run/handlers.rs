@@ -22,8 +22,8 @@ impl<'f> Machine<'_, 'f> {
             NodeKind::Stop => frame.call.1,
             _ => return None,
         };
-        let mut own_tests = self.outer.iter().chain(&state.path).filter(|test| test.depth >= self.frames.len());
-        let is_optional = own_tests.any(|test| self.trace.builder.has_input(test.condition))
+        let mut local_tests = self.outer.iter().chain(&state.path).filter(|test| test.depth >= self.frames.len());
+        let is_optional = local_tests.any(|test| self.trace.builder.has_input(test.condition))
             && self.program.branches(frame.procedure, node.site).next().is_some();
         (is_handler(&frame.code.name, frame.call.1) && !is_optional).then_some(message)
     }
@@ -34,7 +34,7 @@ impl<'f> Machine<'_, 'f> {
         if call.kind != CallKind::Call || call.written.is_empty() || !is_handler(&call.written, &call.message) {
             return false;
         }
-        let (versions, known) = (self.program.callees(self.frame().procedure, node), self.trace.failures.len());
+        let (versions, failure_count) = (self.program.callees(self.frame().procedure, node), self.trace.failures.len());
         let test = state.path.last().or(self.outer.last()).filter(|test| test.role == LiteralRole::Test);
         if versions.is_empty() && test.is_some_and(|test| self.trace.builder.has_input(test.condition)) {
             self.trace.missing_handlers.insert(call.written.clone());
@@ -46,7 +46,7 @@ impl<'f> Machine<'_, 'f> {
                 can_run && self.run_callee(state.clone(), (node, call), callee).is_none()
             });
         if !all_fail {
-            self.trace.failures.truncate(known);
+            self.trace.failures.truncate(failure_count);
         }
         all_fail
     }

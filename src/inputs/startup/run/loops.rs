@@ -28,8 +28,8 @@ impl Machine<'_, '_> {
         self.loop_entry = enclosing.or(Some(self.outer.len() + state.path.len()));
         let exits = self.in_region(state, &mut |machine, state| {
             let mut paths = LivePaths::default();
-            if let NodeKind::Do(counted) = &code.nodes[head].kind {
-                machine.run_counted(counted, (head, body), state, &mut paths);
+            if let NodeKind::Do(do_loop) = &code.nodes[head].kind {
+                machine.run_counted(do_loop, (head, body), state, &mut paths);
             } else {
                 let first = machine.step(head, state);
                 if let Some(state) = machine.iterate(first, (head, body), &mut paths)
@@ -85,45 +85,45 @@ impl Machine<'_, '_> {
 
     fn run_counted(
         &mut self,
-        counted: &DoLoop,
+        do_loop: &DoLoop,
         (head, body): (CodeNodeId, &LoopBody),
         mut state: PathState,
         paths: &mut LivePaths,
     ) {
-        let variable = DataExpression::Variable(counted.variable);
-        let (lower, upper) = (self.value(&state, &counted.lower), self.value(&state, &counted.upper));
-        if let Some((first, step, trips)) = self.unrolling(counted, [lower, upper], body) {
+        let variable = DataExpression::Variable(do_loop.variable);
+        let (lower, upper) = (self.value(&state, &do_loop.lower), self.value(&state, &do_loop.upper));
+        if let Some((first, step, trips)) = self.unrolling(do_loop, [lower, upper], body) {
             let outer = self.unrolled;
             self.unrolled *= trips.max(1);
             for round in 0..=trips {
                 let value = self.builder().integer(first + round * step);
                 self.store(&mut state, &variable, value);
                 if round == trips {
-                    self.continue_from(head, vec![(counted.after, state)], paths);
+                    self.continue_from(head, vec![(do_loop.after, state)], paths);
                     break;
                 }
-                let Some(next) = self.iterate(vec![(counted.body, state)], (head, body), paths) else { break };
+                let Some(next) = self.iterate(vec![(do_loop.body, state)], (head, body), paths) else { break };
                 state = next;
             }
             self.unrolled = outer;
             return;
         }
-        let runs = match counted.step {
+        let runs = match do_loop.step {
             Some(1..) => self.builder().binary(DataOperator::LessEqual, lower, upper),
             Some(_) => self.builder().binary(DataOperator::GreaterEqual, lower, upper),
             None => self.builder().unknown(),
         };
         self.store(&mut state, &variable, lower);
         let [entered, skipped] = self.fork(state, runs, [LiteralRole::Likely, LiteralRole::Test]);
-        paths.0.extend(skipped.map(|state| (counted.after, state)));
-        let first = entered.map(|state| (counted.body, state)).into_iter().collect();
+        paths.0.extend(skipped.map(|state| (do_loop.after, state)));
+        let first = entered.map(|state| (do_loop.body, state)).into_iter().collect();
         let Some(mut state) = self.iterate(first, (head, body), paths) else { return };
         self.skip_iterations(&mut state, body);
-        if body.exits == [counted.after] && matches!(counted.step, Some(1 | -1)) && !self.has_early_exit(counted, body)
+        if body.exits == [do_loop.after] && matches!(do_loop.step, Some(1 | -1)) && !self.has_early_exit(do_loop, body)
         {
             let mut last = state.clone();
             self.store(&mut last, &variable, upper);
-            self.check_last_iteration(&last, counted);
+            self.check_last_iteration(&last, do_loop);
         }
         self.leave(state, body, paths);
     }
@@ -131,31 +131,31 @@ impl Machine<'_, '_> {
     /// Returns the first value, the step and the trip count of a loop that is unrolled.
     fn unrolling(
         &self,
-        counted: &DoLoop,
+        do_loop: &DoLoop,
         [lower, upper]: [SymbolicValue; 2],
         body: &LoopBody,
     ) -> Option<(i128, i128, i128)> {
-        let (first, step) = (self.trace.builder.as_integer(lower)?, counted.step?.into());
+        let (first, step) = (self.trace.builder.as_integer(lower)?, do_loop.step?.into());
         let trips = trip_count(first, self.trace.builder.as_integer(upper)?, step)?;
-        let is_simple = !body.has_loops && !self.has_early_exit(counted, body);
+        let is_simple = !body.has_loops && !self.has_early_exit(do_loop, body);
         let is_short = trips * self.unrolled <= MAX_UNROLLED && (is_simple || trips <= MAX_OUTER_TRIPS);
         is_short.then_some((first, step, trips))
     }
 
     /// Returns whether a statement in the body of a DO loop may leave the loop, other than by a failure.
-    fn has_early_exit(&self, counted: &DoLoop, body: &LoopBody) -> bool {
-        let leaves = |&node: &CodeNodeId| successors(&self.frame().code.nodes[node].kind).contains(&counted.after);
+    fn has_early_exit(&self, do_loop: &DoLoop, body: &LoopBody) -> bool {
+        let leaves = |&node: &CodeNodeId| successors(&self.frame().code.nodes[node].kind).contains(&do_loop.after);
         body.exits.len() > 1 || body.nodes[1..].iter().any(leaves)
     }
 
     /// Checks the subscripts of the statements that the last iteration executes before its first branch.
-    fn check_last_iteration(&mut self, state: &PathState, counted: &DoLoop) {
-        let (code, mut node) = (self.frame().code, counted.body);
+    fn check_last_iteration(&mut self, state: &PathState, do_loop: &DoLoop) {
+        let (code, mut node) = (self.frame().code, do_loop.body);
         while !self.frame().flow.loops.contains_key(&node) {
-            let own = &code.nodes[node];
-            let &[next] = successors(&own.kind).as_slice() else { return };
-            if self.program.branches(self.frame().procedure, own.site).next().is_none() {
-                self.check_subscripts(state, &own.kind, own.site);
+            let code_node = &code.nodes[node];
+            let &[next] = successors(&code_node.kind).as_slice() else { return };
+            if self.program.branches(self.frame().procedure, code_node.site).next().is_none() {
+                self.check_subscripts(state, &code_node.kind, code_node.site);
             }
             node = next;
         }
@@ -164,18 +164,18 @@ impl Machine<'_, '_> {
     /// Models an unknown number of further iterations. An error counter does not decrease, and an error flag that is
     /// set stays set.
     fn skip_iterations(&mut self, state: &mut PathState, body: &LoopBody) {
-        let mut kept = Vec::new();
+        let mut monotonic_values = Vec::new();
         for (variable, change) in self.monotonic_variables(body) {
             let (slot, repeats) = (self.slot(variable), self.builder().unknown());
             let before = self.load(state, slot);
-            kept.push(match change {
+            monotonic_values.push(match change {
                 MonotonicChange::Increment => (slot, self.builder().operation(ValueOperation::AtLeast, vec![before])),
                 MonotonicChange::Set(true) => (slot, self.builder().choice(repeats, SymbolicValue::TRUE, before)),
                 MonotonicChange::Set(false) => (slot, self.builder().choice(repeats, SymbolicValue::FALSE, before)),
             });
         }
         self.skip_nodes(state, &body.nodes);
-        kept.into_iter().for_each(|(slot, value)| state.set(slot, Some(value)));
+        monotonic_values.into_iter().for_each(|(slot, value)| state.set(slot, Some(value)));
     }
 
     /// Returns the local scalars that a loop only increments, or only sets to one logical constant.
@@ -186,15 +186,16 @@ impl Machine<'_, '_> {
         for &node in &body.nodes {
             let change = MonotonicChange::of_node(&code.nodes[node].kind);
             for variable in self.effects.changed(procedure, node) {
-                let known = changes.entry(variable).or_insert_with(|| {
+                let common_change = changes.entry(variable).or_insert_with(|| {
                     candidates.push(variable);
                     change
                 });
-                *known = change.filter(|_| *known == change);
+                *common_change = change.filter(|_| *common_change == change);
             }
         }
-        let is_private =
-            |it: &CodeVariable| it.variable.bounds.is_empty() && (!it.is_shared || matches!(it.owner, Owner::Dummy(_)));
+        let is_private = |variable: &CodeVariable| {
+            variable.variable.bounds.is_empty() && (!variable.is_shared || matches!(variable.owner, Owner::Dummy(_)))
+        };
         candidates.retain(|variable| is_private(&code.variables[variable.index()]));
         candidates.into_iter().filter_map(|variable| Some((variable, changes[&variable]?))).collect()
     }
@@ -205,8 +206,8 @@ impl Machine<'_, '_> {
         for (index, &exit) in body.exits.iter().enumerate() {
             let Some(state) = remaining else { return };
             let is_taken = if index + 1 == body.exits.len() { SymbolicValue::TRUE } else { self.builder().unknown() };
-            let [taken, rest] = self.fork(state, is_taken, [LiteralRole::Test; 2]);
-            paths.0.extend(taken.map(|state| (exit, state)));
+            let [exit_state, rest] = self.fork(state, is_taken, [LiteralRole::Test; 2]);
+            paths.0.extend(exit_state.map(|state| (exit, state)));
             remaining = rest;
         }
     }
@@ -223,13 +224,13 @@ enum MonotonicChange {
 
 impl MonotonicChange {
     fn of_node(kind: &NodeKind) -> Option<Self> {
-        let NodeKind::Assign(place, value, _) = kind else { return None };
+        let NodeKind::Assign(target, value, _) = kind else { return None };
         match value {
             DataExpression::Constant(Value::Logical(value)) => Some(MonotonicChange::Set(*value)),
-            DataExpression::Or(parts) if parts.contains(place) => Some(MonotonicChange::Set(true)),
-            DataExpression::And(parts) if parts.contains(place) => Some(MonotonicChange::Set(false)),
+            DataExpression::Or(parts) if parts.contains(target) => Some(MonotonicChange::Set(true)),
+            DataExpression::And(parts) if parts.contains(target) => Some(MonotonicChange::Set(false)),
             DataExpression::Call(name, parts) if name == CONCATENATE => {
-                let trimmed = DataExpression::Call("trim".to_owned(), vec![place.clone()]);
+                let trimmed = DataExpression::Call("trim".to_owned(), vec![target.clone()]);
                 (parts.first() == Some(&trimmed)).then_some(MonotonicChange::Increment)
             }
             _ => {
@@ -237,7 +238,7 @@ impl MonotonicChange {
                     DataExpression::Constant(Value::Integer(number)) => i64::try_from(*number).ok(),
                     _ => None,
                 };
-                (increment(value, &constant, &|operand| operand == place)? > 0).then_some(MonotonicChange::Increment)
+                (increment(value, &constant, &|operand| operand == target)? > 0).then_some(MonotonicChange::Increment)
             }
         }
     }

@@ -216,12 +216,12 @@ impl<'p, 'f> Machine<'p, 'f> {
             SymbolicValue::TRUE => [Some(state), None],
             SymbolicValue::FALSE => [None, Some(state)],
             _ => {
-                let [mut then, mut otherwise] = [state.clone(), state];
+                let [mut then_state, mut else_state] = [state.clone(), state];
                 let opposite = self.trace.builder.not(condition);
                 self.branches += 1;
-                then.path.push(PathLiteral::new(condition, roles[0], self.frames.len(), (self.branches, true)));
-                otherwise.path.push(PathLiteral::new(opposite, roles[1], self.frames.len(), (self.branches, false)));
-                [Some(then), Some(otherwise)]
+                then_state.path.push(PathLiteral::new(condition, roles[0], self.frames.len(), (self.branches, true)));
+                else_state.path.push(PathLiteral::new(opposite, roles[1], self.frames.len(), (self.branches, false)));
+                [Some(then_state), Some(else_state)]
             }
         }
     }
@@ -250,30 +250,38 @@ impl<'p, 'f> Machine<'p, 'f> {
         if self.trace.reads.is_empty() {
             return other;
         }
-        let taken = self.trace.builder.all(self.conditions(state));
-        self.trace.builder.or(other, taken)
+        let path_condition = self.trace.builder.all(self.conditions(state));
+        self.trace.builder.or(other, path_condition)
     }
 
-    /// Records a failure at a line of the current procedure. The failure occurs if the path is taken and `when` holds.
+    /// Records a failure at a line of the current procedure. The failure occurs if the path is taken and `condition` holds.
     pub(super) fn fail(
         &mut self,
         state: &PathState,
-        when: SymbolicValue,
+        condition: SymbolicValue,
         (site, message): (CodeLine, &str),
         consequence: Consequence,
     ) {
         let mut path: Vec<PathLiteral> = self.outer.iter().chain(&state.path).cloned().collect();
-        if when != SymbolicValue::TRUE {
-            path.push(PathLiteral::new(when, LiteralRole::Test, self.frames.len(), (0, true)));
+        if condition != SymbolicValue::TRUE {
+            path.push(PathLiteral::new(condition, LiteralRole::Test, self.frames.len(), (0, true)));
         }
         let Some(test) = path.iter().rfind(|test| self.trace.builder.has_input(test.condition)) else { return };
         // A failure in a procedure that tests no input is reported at the call of that procedure.
         let helpers = &self.frames[test.depth.min(self.frames.len())..];
         let procedure = self.frames[self.frames.len() - helpers.len() - 1].procedure;
-        let place = self.program.place(procedure, helpers.first().map_or(site, |helper| helper.call.0));
-        let passed = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
-        let message = passed.unwrap_or(message).to_owned();
-        let (doubt, ended, messages) = (self.doubt, self.ended, self.trace.messages.len());
-        self.trace.failures.push(ReachedFailure { path, place, message, consequence, doubt, ended, messages });
+        let location = self.program.place(procedure, helpers.first().map_or(site, |helper| helper.call.0));
+        let call_message = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
+        let message = call_message.unwrap_or(message).to_owned();
+        let (uncertainty, ended, messages) = (self.doubt, self.ended, self.trace.messages.len());
+        self.trace.failures.push(ReachedFailure {
+            path,
+            place: location,
+            message,
+            consequence,
+            doubt: uncertainty,
+            ended,
+            messages,
+        });
     }
 }

@@ -76,7 +76,7 @@ impl PathState {
 
     /// Returns the number of leading tests that two paths share.
     fn shared_tests(&self, other: &PathState) -> usize {
-        self.path.iter().zip(&other.path).take_while(|(one, other)| one.sides == other.sides).count()
+        self.path.iter().zip(&other.path).take_while(|(left, right)| left.sides == right.sides).count()
     }
 
     /// Merges another path into this one.
@@ -88,10 +88,11 @@ impl PathState {
                 continue;
             }
             for slot in index * PAGE..(index + 1) * PAGE {
-                let (own, others) = (self.get(slot), other.get(slot));
-                if own != others {
-                    let [own, others] = [own, others].map(|value| value.unwrap_or_else(|| values.initial(slot)));
-                    self.set(slot, Some(values.builder().choice(selector, own, others)));
+                let (own_value, other_value) = (self.get(slot), other.get(slot));
+                if own_value != other_value {
+                    let [own_value, other_value] =
+                        [own_value, other_value].map(|value| value.unwrap_or_else(|| values.initial(slot)));
+                    self.set(slot, Some(values.builder().choice(selector, own_value, other_value)));
                 }
             }
         }
@@ -100,24 +101,27 @@ impl PathState {
     /// Replaces the tests in which two paths differ by their disjunction. Returns the condition that selects this path.
     fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
         let shared = self.shared_tests(other);
-        let (own, others) = (self.path.split_off(shared), other.path.split_off(shared));
-        let mut all = |tests: &[PathLiteral]| builder.all(tests.iter().map(|test| test.condition));
-        let (selector, either) = match (own.as_slice(), others.as_slice()) {
-            ([first, own @ ..], [second, others @ ..]) if matches!((&*first.sides, &*second.sides), ([one], [other]) if one ^ 1 == *other) =>
+        let (own_tests, other_tests) = (self.path.split_off(shared), other.path.split_off(shared));
+        let mut conjunction = |tests: &[PathLiteral]| builder.all(tests.iter().map(|test| test.condition));
+        let (selector, disjunction) = match (own_tests.as_slice(), other_tests.as_slice()) {
+            ([first, own_rest @ ..], [second, other_rest @ ..]) if matches!((&*first.sides, &*second.sides), ([own_side], [other_side]) if own_side ^ 1 == *other_side) =>
             {
-                let (own, others) = (all(own), all(others));
-                (first.condition, builder.choice(first.condition, own, others))
+                let (own_condition, other_condition) = (conjunction(own_rest), conjunction(other_rest));
+                (first.condition, builder.choice(first.condition, own_condition, other_condition))
             }
             _ => {
-                let (own, others) = (all(&own), all(&others));
-                (if own == SymbolicValue::TRUE { builder.not(others) } else { own }, builder.or(own, others))
+                let (own_condition, other_condition) = (conjunction(&own_tests), conjunction(&other_tests));
+                (
+                    if own_condition == SymbolicValue::TRUE { builder.not(other_condition) } else { own_condition },
+                    builder.or(own_condition, other_condition),
+                )
             }
         };
-        if either != SymbolicValue::TRUE {
-            let tests = || own.iter().chain(&others);
+        if disjunction != SymbolicValue::TRUE {
+            let tests = || own_tests.iter().chain(&other_tests);
             let sides = tests().flat_map(|test| test.sides.iter().copied()).collect();
             let depth = tests().map(|test| test.depth).min().unwrap_or(0);
-            self.path.push(PathLiteral { condition: either, role: LiteralRole::Test, depth, sides });
+            self.path.push(PathLiteral { condition: disjunction, role: LiteralRole::Test, depth, sides });
         }
         selector
     }
@@ -146,13 +150,14 @@ impl LivePaths {
             let pairs = waiting
                 .iter()
                 .enumerate()
-                .flat_map(|(at, &one)| waiting[at + 1..].iter().map(move |&other| (one, other)));
-            let Some((one, other)) = pairs.max_by_key(|&(one, other)| self.0[one].1.shared_tests(&self.0[other].1))
+                .flat_map(|(position, &first)| waiting[position + 1..].iter().map(move |&second| (first, second)));
+            let Some((first, second)) =
+                pairs.max_by_key(|&(left, right)| self.0[left].1.shared_tests(&self.0[right].1))
             else {
                 return waiting.first().map(|&index| self.0.remove(index).1);
             };
-            let (_, other) = self.0.remove(other);
-            self.0[one].1.merge(other, values);
+            let (_, second_state) = self.0.remove(second);
+            self.0[first].1.merge(second_state, values);
         }
     }
 
@@ -160,8 +165,10 @@ impl LivePaths {
     /// opposite branch.
     fn drop_unopposed_tests(&mut self, index: usize) {
         while let Some(last) = self.0[index].1.path.last() {
-            let mut others = self.0.iter().enumerate().filter(|(other, _)| *other != index);
-            if others.any(|(_, (_, other))| other.path.iter().rev().any(|test| last.is_opposed_by(test))) {
+            let mut other_paths = self.0.iter().enumerate().filter(|(other_index, _)| *other_index != index);
+            if other_paths
+                .any(|(_, (_, other_state))| other_state.path.iter().rev().any(|test| last.is_opposed_by(test)))
+            {
                 return;
             }
             self.0[index].1.path.pop();

@@ -64,14 +64,14 @@ impl<'f> Machine<'_, 'f> {
     fn find_reader_selectors(&mut self, node: CodeNodeId) {
         let code = self.frame().code;
         let is_assigned = |variable| code.nodes.iter().any(|node| changed_variables(&node.kind).contains(&variable));
-        for own in &code.nodes {
-            if let NodeKind::Branch(DataExpression::Binary(DataOperator::Equal, left, right), then, otherwise) =
-                &own.kind
+        for code_node in &code.nodes {
+            if let NodeKind::Branch(DataExpression::Binary(DataOperator::Equal, left, right), then_node, else_node) =
+                &code_node.kind
                 && let (DataExpression::Variable(variable), DataExpression::Constant(Value::Integer(0 | 1))) =
                     (&**left, &**right)
                 && matches!(self.declaration(*variable).owner, Owner::Dummy(_))
-                && in_order(&code.nodes, *then).contains(&node)
-                && !in_order(&code.nodes, *otherwise).contains(&node)
+                && in_order(&code.nodes, *then_node).contains(&node)
+                && !in_order(&code.nodes, *else_node).contains(&node)
                 && !is_assigned(*variable)
             {
                 let slot = self.slot(*variable);
@@ -103,9 +103,15 @@ impl<'f> Machine<'_, 'f> {
             let name = if read.unit.is_none() { unit } else { self.builder().unknown() };
             self.file_number(name)
         });
-        let place = self.program.place(procedure, self.frame().code.nodes[node].site);
+        let location = self.program.place(procedure, self.frame().code.nodes[node].site);
         let path = self.conditions(state);
-        self.trace.reads.push(ExecutedRead { group: group.to_owned(), file, place, path, loop_entry: self.loop_entry });
+        self.trace.reads.push(ExecutedRead {
+            group: group.to_owned(),
+            file,
+            place: location,
+            path,
+            loop_entry: self.loop_entry,
+        });
         for (name, member) in members {
             let slot = self.effects.slots.slot(self.key(&member.owner, &member.path), member);
             let (previous, input) = (self.load(state, slot), self.trace.inputs.len() as u32);

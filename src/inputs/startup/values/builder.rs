@@ -64,8 +64,8 @@ impl ValueBuilder {
     fn constant(&mut self, data: Data) -> SymbolicValue {
         let key = postcard::to_stdvec(&data).ok().filter(|_| data != Data::Scalar(None));
         let Some(key) = key else { return self.unknown() };
-        if let Some(&known) = self.by_constant.get(&key) {
-            return known;
+        if let Some(&existing_value) = self.by_constant.get(&key) {
+            return existing_value;
         }
         let operation = ValueOperation::Constant(self.graph.constants.len() as u32);
         self.graph.constants.push(data);
@@ -102,9 +102,12 @@ impl ValueBuilder {
 
     /// Returns whether a value is a copy of a namelist variable, or a single operation on such copies and constants.
     pub(crate) fn is_near_input(&self, value: SymbolicValue) -> bool {
-        let is_plain = |&operand: &SymbolicValue| self.is_input(operand) || self.graph.constant(operand).is_some();
+        let is_input_or_constant =
+            |&operand: &SymbolicValue| self.is_input(operand) || self.graph.constant(operand).is_some();
         match self.graph.parts(value) {
-            Some((ValueOperation::Binary(_) | ValueOperation::Not, operands)) => operands.iter().all(is_plain),
+            Some((ValueOperation::Binary(_) | ValueOperation::Not, operands)) => {
+                operands.iter().all(is_input_or_constant)
+            }
             _ => self.is_input(value),
         }
     }
@@ -127,7 +130,7 @@ impl ValueBuilder {
 
     /// Returns the symbolic value for a call of an intrinsic function.
     pub(crate) fn function(&mut self, name: &str, arguments: Vec<SymbolicValue>) -> SymbolicValue {
-        let index = self.graph.functions.iter().position(|known| known == name).unwrap_or_else(|| {
+        let index = self.graph.functions.iter().position(|function| function == name).unwrap_or_else(|| {
             self.graph.functions.push(name.to_owned());
             self.graph.functions.len() - 1
         });
@@ -142,13 +145,13 @@ impl ValueBuilder {
         right: SymbolicValue,
     ) -> SymbolicValue {
         // A test of an I/O status, or of a logical setting that is encoded as an integer, is a test of its origin.
-        if let Some((ValueOperation::Choice, &[origin, then, otherwise])) = self.graph.parts(left)
+        if let Some((ValueOperation::Choice, &[origin, then_value, else_value])) = self.graph.parts(left)
             && operator.opposite().is_some()
             && (self.is_input(origin) || !self.has_input(origin))
-            && [then, otherwise, right].iter().all(|&operand| self.as_integer(operand).is_some())
+            && [then_value, else_value, right].iter().all(|&operand| self.as_integer(operand).is_some())
         {
-            let [then, otherwise] = [then, otherwise].map(|side| self.binary(operator, side, right));
-            return self.choice(origin, then, otherwise);
+            let [then_result, else_result] = [then_value, else_value].map(|side| self.binary(operator, side, right));
+            return self.choice(origin, then_result, else_result);
         }
         self.operation(ValueOperation::Binary(operator), vec![left, right])
     }
@@ -170,7 +173,7 @@ impl ValueBuilder {
 
     /// Returns the conjunction of any number of conditions.
     pub(crate) fn all(&mut self, conditions: impl IntoIterator<Item = SymbolicValue>) -> SymbolicValue {
-        conditions.into_iter().fold(SymbolicValue::TRUE, |all, condition| self.and(all, condition))
+        conditions.into_iter().fold(SymbolicValue::TRUE, |conjunction, condition| self.and(conjunction, condition))
     }
 
     /// Returns the disjunction of two conditions.
@@ -186,31 +189,31 @@ impl ValueBuilder {
     ) -> SymbolicValue {
         match operands {
             _ if operands.contains(&decisive) => decisive,
-            [SymbolicValue::FALSE | SymbolicValue::TRUE, other]
-            | [other, SymbolicValue::FALSE | SymbolicValue::TRUE] => other,
+            [SymbolicValue::FALSE | SymbolicValue::TRUE, operand]
+            | [operand, SymbolicValue::FALSE | SymbolicValue::TRUE] => operand,
             [left, right] if left == right => left,
             _ => self.operation(operation, operands.to_vec()),
         }
     }
 
-    /// Returns `then` if a condition is true, and `otherwise` if it is false.
+    /// Returns `then_value` if a condition is true, and `else_value` if it is false.
     pub(crate) fn choice(
         &mut self,
         condition: SymbolicValue,
-        then: SymbolicValue,
-        otherwise: SymbolicValue,
+        then_value: SymbolicValue,
+        else_value: SymbolicValue,
     ) -> SymbolicValue {
-        match (condition, then, otherwise) {
-            _ if then == otherwise => then,
+        match (condition, then_value, else_value) {
+            _ if then_value == else_value => then_value,
             // An array is not used on the path on which it is not allocated.
-            (SymbolicValue::TRUE, ..) | (_, _, SymbolicValue::OMITTED) => then,
-            (SymbolicValue::FALSE, ..) | (_, SymbolicValue::OMITTED, _) => otherwise,
-            _ if then.is_unknown() && otherwise.is_unknown() => self.unknown(),
+            (SymbolicValue::TRUE, ..) | (_, _, SymbolicValue::OMITTED) => then_value,
+            (SymbolicValue::FALSE, ..) | (_, SymbolicValue::OMITTED, _) => else_value,
+            _ if then_value.is_unknown() && else_value.is_unknown() => self.unknown(),
             (_, SymbolicValue::TRUE, SymbolicValue::FALSE) => condition,
             (_, SymbolicValue::FALSE, SymbolicValue::TRUE) => self.not(condition),
             _ => match self.negated(condition) {
-                Some(opposite) => self.choice(opposite, otherwise, then),
-                None => self.operation(ValueOperation::Choice, vec![condition, then, otherwise]),
+                Some(opposite) => self.choice(opposite, else_value, then_value),
+                None => self.operation(ValueOperation::Choice, vec![condition, then_value, else_value]),
             },
         }
     }
@@ -220,14 +223,23 @@ impl ValueBuilder {
         if let Some(data) = self.folded(operation, &operands) {
             return self.constant(data);
         }
-        let of = |index: usize| operands.get(index).map_or(Influence::default(), |&operand| self.influence(operand));
-        let can_be_known = |index: usize| of(index).can_be.contains(&true);
+        let influence_of =
+            |index: usize| operands.get(index).map_or(Influence::default(), |&operand| self.influence(operand));
+        let can_be_known = |index: usize| influence_of(index).can_be.contains(&true);
         let can_be = match operation {
             ValueOperation::Input(_) | ValueOperation::Found(_) => [true; 2],
-            ValueOperation::Not => [of(0).can_be[1], of(0).can_be[0]],
-            ValueOperation::And => [of(0).can_be[0] || of(1).can_be[0], of(0).can_be[1] && of(1).can_be[1]],
-            ValueOperation::Or => [of(0).can_be[0] && of(1).can_be[0], of(0).can_be[1] || of(1).can_be[1]],
-            ValueOperation::Choice => [0, 1].map(|truth| of(1).can_be[truth] || of(2).can_be[truth]),
+            ValueOperation::Not => [influence_of(0).can_be[1], influence_of(0).can_be[0]],
+            ValueOperation::And => [
+                influence_of(0).can_be[0] || influence_of(1).can_be[0],
+                influence_of(0).can_be[1] && influence_of(1).can_be[1],
+            ],
+            ValueOperation::Or => [
+                influence_of(0).can_be[0] && influence_of(1).can_be[0],
+                influence_of(0).can_be[1] || influence_of(1).can_be[1],
+            ],
+            ValueOperation::Choice => {
+                [0, 1].map(|truth| influence_of(1).can_be[truth] || influence_of(2).can_be[truth])
+            }
             ValueOperation::Array => [(0..operands.len()).any(can_be_known); 2],
             ValueOperation::Store(_) => {
                 [(can_be_known(0) || can_be_known(1)) && (2..operands.len()).all(can_be_known); 2]
@@ -242,11 +254,12 @@ impl ValueBuilder {
         if can_be == [false; 2] && !is_test {
             return self.unknown();
         }
-        let has_input = matches!(operation, ValueOperation::Input(_)) || (0..operands.len()).any(|it| of(it).has_input);
+        let has_input = matches!(operation, ValueOperation::Input(_))
+            || (0..operands.len()).any(|index| influence_of(index).has_input);
         let is_input = match operation {
             ValueOperation::Input(_) => true,
-            ValueOperation::Choice => of(1).is_input || of(2).is_input,
-            ValueOperation::Select(_) | ValueOperation::Convert(_) => of(0).is_input,
+            ValueOperation::Choice => influence_of(1).is_input || influence_of(2).is_input,
+            ValueOperation::Select(_) | ValueOperation::Convert(_) => influence_of(0).is_input,
             _ => false,
         };
         self.add(operation, operands, Influence { has_input, is_input, can_be })
@@ -269,14 +282,16 @@ impl ValueBuilder {
         }
         // A string that is cut to an unknown length keeps its node, which shows that the string is not blank.
         let is_cut = operation == ValueOperation::Convert(DataType::Character(None));
-        Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>())).filter(|it| !is_cut || *it != unknown)
+        Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>()))
+            .filter(|result| !is_cut || *result != unknown)
     }
 
     /// Returns the scalar or array that a symbolic value denotes, if the value is a constant or an array constructor of
     /// constants.
     fn data(&self, value: SymbolicValue) -> Option<Data> {
         let (operation, operands) = self.graph.parts(value)?;
-        let operands: Vec<&Data> = operands.iter().map(|&it| self.graph.constant(it)).collect::<Option<_>>()?;
+        let operands: Vec<&Data> =
+            operands.iter().map(|&operand| self.graph.constant(operand)).collect::<Option<_>>()?;
         let is_constant = matches!(operation, ValueOperation::Constant(_) | ValueOperation::Array);
         is_constant.then(|| apply(&self.graph, operation, &operands))
     }

@@ -103,15 +103,15 @@ impl ValueGraph {
 
     /// Returns the nodes of the given values and all nodes on which they depend. Each node comes after its operands.
     pub(crate) fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
-        let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
+        let (mut visited, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
-            if let Some((_, operands)) = self.parts(value).filter(|_| found.insert(value.0)) {
+            if let Some((_, operands)) = self.parts(value).filter(|_| visited.insert(value.0)) {
                 pending.extend(operands);
             }
         }
-        let mut found: Vec<u32> = found.into_iter().collect();
-        found.sort_unstable();
-        found.into_iter().map(SymbolicValue).collect()
+        let mut nodes: Vec<u32> = visited.into_iter().collect();
+        nodes.sort_unstable();
+        nodes.into_iter().map(SymbolicValue).collect()
     }
 
     /// Returns the indices of the namelist variables on which the given values depend, in the order of their READs.

@@ -16,10 +16,10 @@ const UNKNOWN: Data = Data::Scalar(None);
 pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) -> Data {
     match (applied, operands) {
         (ValueOperation::Constant(index), _) => graph.constants[index as usize].clone(),
-        (ValueOperation::Choice, &[condition, then, otherwise]) => match truth(condition) {
-            Some(true) => then.clone(),
-            Some(false) => otherwise.clone(),
-            None => both(then.clone(), otherwise.clone(), &|one, other| (one == other).then(|| one.clone())),
+        (ValueOperation::Choice, &[condition, then_value, else_value]) => match truth(condition) {
+            Some(true) => then_value.clone(),
+            Some(false) => else_value.clone(),
+            None => both(then_value.clone(), else_value.clone(), &|left, right| (left == right).then(|| left.clone())),
         },
         (ValueOperation::Not, &[operand]) => each(operand.clone(), &|value| Some(Value::Logical(!logical(value)?))),
         (ValueOperation::And, &[left, right]) => connected(left, right, false),
@@ -32,7 +32,9 @@ pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Da
             call_intrinsic(graph.function(name), operands.iter().map(|&operand| operand.clone()).collect())
         }
         (ValueOperation::Convert(to), &[operand]) => each(operand.clone(), &|value| assigned_value(value, to)),
-        (ValueOperation::Array, _) => Data::Array(operands.iter().flat_map(|it| elements(it)).cloned().collect()),
+        (ValueOperation::Array, _) => {
+            Data::Array(operands.iter().flat_map(|operand| elements(operand)).cloned().collect())
+        }
         (ValueOperation::Substring, &[Data::Scalar(Some(text)), from, to]) => {
             let range = integer(from).zip(if is_omitted(to) { Some(None) } else { integer(to).map(Some) });
             Data::Scalar(range.and_then(|(from, to)| substring(text, from, to)))
@@ -41,7 +43,9 @@ pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Da
             select(array, bounds, ranges, subscripts).unwrap_or(UNKNOWN)
         }
         (ValueOperation::Store(ranges), [value, array, bounds, subscripts @ ..]) => {
-            positions(bounds, ranges, subscripts).and_then(|at| store(array, &at, value)).unwrap_or(UNKNOWN)
+            positions(bounds, ranges, subscripts)
+                .and_then(|element_positions| store(array, &element_positions, value))
+                .unwrap_or(UNKNOWN)
         }
         _ => UNKNOWN,
     }
@@ -64,16 +68,16 @@ fn is_omitted(data: &Data) -> bool {
     matches!(data, Data::Array(elements) if elements.is_empty())
 }
 
-/// Evaluates `left .and. right` if `decides` is false, and `left .or. right` if it is true, element by element.
-fn connected(left: &Data, right: &Data, decides: bool) -> Data {
+/// Evaluates `left .and. right` if `deciding_value` is false, and `left .or. right` if it is true, element by element.
+fn connected(left: &Data, right: &Data, deciding_value: bool) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| {
-        let decided = Some(Value::Logical(decides));
+        let decided = Some(Value::Logical(deciding_value));
         if *left == decided || *right == decided { decided } else { left.as_ref().and(right.clone()) }
     };
     match (left, right) {
         (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(pair(left, right)),
-        (Data::Array(many), Data::Scalar(one)) | (Data::Scalar(one), Data::Array(many)) => {
-            Data::Array(many.iter().map(|element| pair(element, one)).collect())
+        (Data::Array(array), Data::Scalar(scalar)) | (Data::Scalar(scalar), Data::Array(array)) => {
+            Data::Array(array.iter().map(|element| pair(element, scalar)).collect())
         }
         (Data::Array(left), Data::Array(right)) => {
             Data::Array(left.iter().zip(right).map(|(a, b)| pair(a, b)).collect())
@@ -107,25 +111,26 @@ fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
 
 /// Returns the lower and upper bound of each dimension, from the value that holds the bounds of an array.
 pub(crate) fn bound_pairs(bounds: &Data) -> Vec<[Option<i64>; 2]> {
-    let bound =
-        |value: &Option<Value>| if let Some(Value::Integer(it)) = value { i64::try_from(*it).ok() } else { None };
-    elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect()
+    let bound = |value: &Option<Value>| {
+        if let Some(Value::Integer(integer)) = value { i64::try_from(*integer).ok() } else { None }
+    };
+    elements(bounds).chunks_exact(2).map(|pair| [bound(&pair[0]), bound(&pair[1])]).collect()
 }
 
 /// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
 fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
     let bounds = bound_pairs(bounds);
-    let is_whole = subscripts.is_empty();
+    let is_whole_array = subscripts.is_empty();
     let mut triplets = Vec::new();
     for (dimension, [lower, upper]) in bounds.iter().enumerate() {
-        let given = |operand: &Data, default: Option<i64>| {
+        let value_or_default = |operand: &Data, default: Option<i64>| {
             if is_omitted(operand) { default.map(i128::from) } else { integer(operand) }
         };
         let (first, last, step) = match subscripts {
-            _ if is_whole => ((*lower)?.into(), (*upper)?.into(), 1),
+            _ if is_whole_array => ((*lower)?.into(), (*upper)?.into(), 1),
             [first, last, step, rest @ ..] if (ranges >> dimension) & 1 == 1 => {
                 subscripts = rest;
-                (given(first, *lower)?, given(last, *upper)?, given(step, Some(1))?)
+                (value_or_default(first, *lower)?, value_or_default(last, *upper)?, value_or_default(step, Some(1))?)
             }
             [index, rest @ ..] => {
                 subscripts = rest;

@@ -29,9 +29,10 @@ pub(super) fn facts(sites: &FileSites) -> Vec<LengthFact> {
     let loops = sites.ranges.iter().filter(|range| range.counter.is_some());
     facts.extend(loops.filter_map(|range| Some((LengthUse::Range, range.unit.index(), [range.length?; 2]))));
     for (unit, operands) in &sites.conforming {
-        let sections = operands.iter().filter(|it| it.variable != it.extent);
-        facts.extend(sections.map(|it| (LengthUse::Range, unit.index(), [it.variable; 2])));
-        let variables = comparable(operands).map(|pair| pair.map(|it| it.variable)).filter(|[one, other]| one < other);
+        let sections = operands.iter().filter(|operand| operand.variable != operand.extent);
+        facts.extend(sections.map(|operand| (LengthUse::Range, unit.index(), [operand.variable; 2])));
+        let variables =
+            comparable(operands).map(|pair| pair.map(|operand| operand.variable)).filter(|[left, right]| left < right);
         facts.extend(variables.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
     }
     facts.extend(loop_prefixes(sites));
@@ -59,43 +60,44 @@ fn loop_prefixes(sites: &FileSites) -> FxHashSet<LengthFact> {
 
 /// Returns the ordered pairs of operands that conform only if their two variables are equal.
 fn comparable(operands: &[OperandLength]) -> impl Iterator<Item = [&OperandLength; 2]> {
-    let pairs = operands.iter().flat_map(move |one| operands.iter().map(move |other| [one, other]));
-    pairs.filter(|[one, other]| one.offset == other.offset && one.variable != other.variable)
+    let pairs = operands.iter().flat_map(move |left| operands.iter().map(move |right| [left, right]));
+    pairs.filter(|[left, right]| left.offset == right.offset && left.variable != right.variable)
 }
 
 /// Returns the findings of a file, at most one for each dimension of an operation.
 pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     let (model, mut tests) = (file.model, FxHashMap::default());
     let size = |operand: &OperandLength| model.lengths.sizes[file.variables[operand.variable]?];
-    let mut check = |unit: UnitId, [wrong, right]: [&OperandLength; 2]| {
-        let sizes @ [capacity, count] = [size(wrong)?, size(right)?];
+    let mut check = |unit: UnitId, [suspect, right]: [&OperandLength; 2]| {
+        let sizes @ [capacity, count] = [size(suspect)?, size(right)?];
         // The A rules compare constant lengths, and an array of one element is always full.
         let constant = |size: usize| model.variables[size].constant;
         if capacity == count || constant(capacity) == Some(1) || constant(count).is_some() {
             return None;
         }
-        let [found, expected] = sizes.map(|size| written(&model.variables[size].key));
-        let (rule, remark, doubt) = if let Some(usage) = model.lengths.usage(count, capacity) {
-            let others = counted(usage.consistent.len(), "other procedure");
-            let remark = format!("Arrays of this size are used only up to this count in {others}");
+        let [actual, expected] = sizes.map(|size| written(&model.variables[size].key));
+        let (rule, remark, reason) = if let Some(usage) = model.lengths.usage(count, capacity) {
+            let other_procedures = counted(usage.consistent.len(), "other procedure");
+            let remark = format!("Arrays of this size are used only up to this count in {other_procedures}");
             (&MIXED_LENGTHS, remark, (!usage.is_deliberate).then_some(AxisReason::SizesMayBeEqual))
-        } else if has_foreign_size(file, wrong, sizes) {
+        } else if has_foreign_size(file, suspect, sizes) {
             let remark =
-                format!("The bounds of this dimension use '{expected}'; '{found}' is the size of other arrays");
+                format!("The bounds of this dimension use '{expected}'; '{actual}' is the size of other arrays");
             (&MIXED_AXIS_RANGE, remark, None)
         } else {
             return None;
         };
         let tests = tests.entry(unit).or_insert_with(|| fullness_tests(file.tree(), unit));
-        if tests.iter().any(|&[count, capacity]| count == expected && (capacity == found || capacity == "size")) {
+        if tests.iter().any(|&[count, capacity]| count == expected && (capacity == actual || capacity == "size")) {
             return None;
         }
-        let [text, other] = [wrong, right].map(|operand| file.text(operand.statement, operand.span));
-        let message = format!("'{text}' has the length of '{other}' only if '{found}' equals '{expected}'");
-        let mut finding = file.finding(rule, wrong.statement, doubt, message);
-        finding.concerns(&found);
+        let [text, other_text] = [suspect, right].map(|operand| file.text(operand.statement, operand.span));
+        let message = format!("'{text}' has the length of '{other_text}' only if '{actual}' equals '{expected}'");
+        let mut finding = file.finding(rule, suspect.statement, reason, message);
+        finding.concerns(&actual);
         finding.concerns(&expected);
-        finding.blame(file.location(wrong.span), format!("sized by '{found}' in dimension {}", wrong.dimension + 1));
+        finding
+            .blame(file.location(suspect.span), format!("sized by '{actual}' in dimension {}", suspect.dimension + 1));
         finding.cite(file.location(right.span), format!("sized by '{expected}'"));
         finding.remark(remark);
         Some(finding)
@@ -106,17 +108,19 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
 
 /// Tests whether a section ends at the size of unrelated arrays, as in `y(1:nx) = dy(1:ny)` for `y(ny)`. One module or
 /// type must declare both sizes, so that they are unlikely to be two names for one value.
-fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [found, expected]: [usize; 2]) -> bool {
+fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [actual, expected]: [usize; 2]) -> bool {
     let model = file.model;
     let owner = |variable: usize| {
-        let variable = Some(&model.variables[variable]).filter(|it| it.is_extent && !it.is_local && !it.is_missing)?;
+        let variable = Some(&model.variables[variable])
+            .filter(|declaration| declaration.is_extent && !declaration.is_local && !declaration.is_missing)?;
         Some(variable.key.rsplit_once("::")?.0).filter(|owner| !owner.is_empty())
     };
     let dimension = file.dimension(section.array, section.dimension);
-    dimension.is_some_and(|it| it.basis == AxisBasis::Bounds && it.witnesses == [expected])
-        && owner(found).is_some_and(|own| owner(expected) == Some(own))
-        && model.links.get(&(found.min(expected), found.max(expected))) == Some(&1)
-        && model.lengths.keys(found, expected).is_some_and(|(_, is_related)| !is_related)
+    dimension.is_some_and(|dimension_axis| {
+        dimension_axis.basis == AxisBasis::Bounds && dimension_axis.witnesses == [expected]
+    }) && owner(actual).is_some_and(|actual_owner| owner(expected) == Some(actual_owner))
+        && model.links.get(&(actual.min(expected), actual.max(expected))) == Some(&1)
+        && model.lengths.keys(actual, expected).is_some_and(|(_, is_related)| !is_related)
 }
 
 /// Returns the names in the comparisons of a unit that tell a full array from a partly used one, the count first.

@@ -39,12 +39,12 @@ type OperandShape = Vec<Vec<OperandLength>>;
 /// The shapes of the masks of WHERE constructs.
 pub(in crate::axes) type MaskShapes = FxHashMap<ConstructId, OperandShape>;
 
-fn conform(mut shape: OperandShape, other: OperandShape) -> OperandShape {
+fn conform(mut shape: OperandShape, other_shape: OperandShape) -> OperandShape {
     if shape.is_empty() {
-        return other;
+        return other_shape;
     }
-    if shape.len() == other.len() && !limits::exceeds!(shape[0].len() + other[0].len(), MAX_OPERANDS) {
-        shape.iter_mut().zip(other).for_each(|(lengths, more)| lengths.extend(more));
+    if shape.len() == other_shape.len() && !limits::exceeds!(shape[0].len() + other_shape[0].len(), MAX_OPERANDS) {
+        shape.iter_mut().zip(other_shape).for_each(|(lengths, other_lengths)| lengths.extend(other_lengths));
     }
     shape
 }
@@ -102,8 +102,13 @@ impl IndexReader<'_> {
     /// Records that a pointer or an allocatable array takes the shape of a value.
     fn resize(&mut self, target: &OperandShape, value: &[Vec<OperandLength>]) {
         for (dimension, lengths) in target.iter().enumerate() {
-            let source = value.get(dimension).and_then(|it| it.first()).filter(|length| length.offset == 0);
-            self.sites.resized.extend(lengths.iter().map(|length| (length.extent, source.map(|it| it.variable))));
+            let source = value
+                .get(dimension)
+                .and_then(|source_lengths| source_lengths.first())
+                .filter(|length| length.offset == 0);
+            self.sites.resized.extend(
+                lengths.iter().map(|length| (length.extent, source.map(|source_length| source_length.variable))),
+            );
         }
     }
 
@@ -128,16 +133,18 @@ impl IndexReader<'_> {
             self.resolved.symbol_at(self.statement, name).and_then(|id| self.resolved.symbol(id).kind.interface());
         let arguments = call.arguments().filter_map(Argument::expression);
         let shapes: Vec<_> = arguments.map(|value| self.shape(value)).filter(|shape| !shape.is_empty()).collect();
-        if intrinsic.and_then(intrinsics::function).is_some_and(|it| it.class == IntrinsicClass::Elemental)
-            || interface.is_some_and(|it| it.is_elemental)
+        if intrinsic.and_then(intrinsics::function).is_some_and(|function| function.class == IntrinsicClass::Elemental)
+            || interface.is_some_and(|interface| interface.is_elemental)
         {
             return shapes.into_iter().fold(Vec::new(), conform);
         }
         if let Some(name) = intrinsic.filter(|name| REDUCTIONS.contains(name) || *name == "spread") {
             let mut shape = shapes.into_iter().fold(Vec::new(), conform);
             match self.dimension_argument(call) {
-                Some(at) if name == "spread" && !shape.is_empty() && at <= shape.len() => shape.insert(at, Vec::new()),
-                Some(at) if at < shape.len() => self.add_conforming(vec![shape.remove(at)]),
+                Some(dimension) if name == "spread" && !shape.is_empty() && dimension <= shape.len() => {
+                    shape.insert(dimension, Vec::new())
+                }
+                Some(dimension) if dimension < shape.len() => self.add_conforming(vec![shape.remove(dimension)]),
                 _ => self.add_conforming(std::mem::take(&mut shape)),
             }
             return shape;
@@ -152,7 +159,8 @@ impl IndexReader<'_> {
     /// Returns the constant argument DIM of a reduction or SPREAD, counted from 0.
     fn dimension_argument(&self, call: &Reference) -> Option<usize> {
         let mut arguments = call.arguments().skip(1);
-        let argument = arguments.find(|it| it.keyword.is_none_or(|key| self.tree.names.text(key.name) == "dim"))?;
+        let argument =
+            arguments.find(|argument| argument.keyword.is_none_or(|key| self.tree.names.text(key.name) == "dim"))?;
         usize::try_from(self.constant(argument)?).ok()?.checked_sub(1)
     }
 

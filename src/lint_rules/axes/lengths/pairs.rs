@@ -60,29 +60,38 @@ impl ProgramLengths {
         facts: &[LengthFact],
     ) -> Self {
         let mut first = FxHashMap::default();
-        let namesakes = variables.iter().enumerate().map(|(at, it)| *first.entry(spelling(&it.key)).or_insert(at));
-        let mut lengths = ProgramLengths { sources, namesakes: namesakes.collect(), ..ProgramLengths::default() };
+        let name_ids = variables
+            .iter()
+            .enumerate()
+            .map(|(index, variable)| *first.entry(spelling(&variable.key)).or_insert(index));
+        let mut lengths = ProgramLengths { sources, namesakes: name_ids.collect(), ..ProgramLengths::default() };
         lengths.sizes = (0..variables.len()).map(|variable| lengths.size(variables, variable)).collect();
         let (mut ranges, mut mixtures) = (FxHashMap::<_, FxHashSet<_>>::default(), FxHashSet::default());
-        for &(kind, procedure, [one, other]) in facts {
-            let (Some(count), Some(capacity)) = (lengths.sizes[one], lengths.sizes[other]) else { continue };
-            let names = |it: usize| [lengths.namesakes[it], lengths.original_name(variables, it)];
+        for &(kind, procedure, [count_variable, capacity_variable]) in facts {
+            let (Some(count), Some(capacity)) = (lengths.sizes[count_variable], lengths.sizes[capacity_variable])
+            else {
+                continue;
+            };
+            let names = |variable: usize| [lengths.namesakes[variable], lengths.original_name(variables, variable)];
             let (counts, capacities) = (names(count), names(capacity));
             match kind {
-                LengthUse::Range => counts.iter().for_each(|&it| ranges.entry(it).or_default().extend([procedure])),
-                LengthUse::Prefix | LengthUse::Conforming if counts.iter().any(|it| capacities.contains(it)) => {}
+                LengthUse::Range => counts.iter().for_each(|&name| ranges.entry(name).or_default().extend([procedure])),
+                LengthUse::Prefix | LengthUse::Conforming if counts.iter().any(|name| capacities.contains(name)) => {}
                 LengthUse::Prefix => {
                     for key in counts.into_iter().flat_map(|count| capacities.map(|capacity| [count, capacity])) {
                         let usage = lengths.pairs.entry(key).or_default();
                         usage.consistent.insert(procedure);
-                        usage.is_deliberate |= variables[other].is_local || variables[capacity].constant.is_some();
+                        usage.is_deliberate |=
+                            variables[capacity_variable].is_local || variables[capacity].constant.is_some();
                     }
                 }
                 LengthUse::Conforming => mixtures.extend([(procedure, count, capacity), (procedure, capacity, count)]),
             }
         }
         // A size that ends many ranges itself is not a mere capacity: the count is probably another name for it.
-        lengths.pairs.retain(|[_, capacity], it| it.consistent.len() > ranges.get(capacity).map_or(0, FxHashSet::len));
+        lengths
+            .pairs
+            .retain(|[_, capacity], usage| usage.consistent.len() > ranges.get(capacity).map_or(0, FxHashSet::len));
         for (procedure, count, capacity) in mixtures {
             let (keys, _) = lengths.keys(count, capacity).unwrap_or_default();
             for key in keys {
@@ -96,44 +105,48 @@ impl ProgramLengths {
 
     /// Returns a variable and, nearest first, the sources of each listed variable that `is_traced` accepts.
     fn ancestors(&self, variable: usize, is_traced: &dyn Fn(usize) -> bool) -> Option<Vec<usize>> {
-        let (mut found, mut next) = (vec![variable], 0);
-        while let Some(&copy) = found.get(next) {
+        let (mut ancestors, mut next) = (vec![variable], 0);
+        while let Some(&copy) = ancestors.get(next) {
             for source in self.sources[copy].iter().take_while(|_| is_traced(copy)).flatten() {
-                if limits::exceeds!(found.len(), MAX_ANCESTORS) {
+                if limits::exceeds!(ancestors.len(), MAX_ANCESTORS) {
                     return None;
-                } else if !found.contains(source) {
-                    found.push(*source);
+                } else if !ancestors.contains(source) {
+                    ancestors.push(*source);
                 }
             }
             next += 1;
         }
-        Some(found)
+        Some(ancestors)
     }
 
     fn size(&self, variables: &[AxisVariable], variable: usize) -> Option<usize> {
         let is_extent = |variable: usize| variables[variable].key.ends_with(']');
-        let is_known = |it: usize| is_extent(it) && self.sources[it].first().is_some_and(Option::is_some);
-        let mut sizes = self.ancestors(variable, &is_known)?.into_iter().filter(|&it| !is_known(it));
-        let first = sizes.next().filter(|&it| !is_extent(it))?;
-        sizes.all(|it| self.namesakes[it] == self.namesakes[first]).then_some(first)
+        let is_known =
+            |candidate: usize| is_extent(candidate) && self.sources[candidate].first().is_some_and(Option::is_some);
+        let mut sizes = self.ancestors(variable, &is_known)?.into_iter().filter(|&ancestor| !is_known(ancestor));
+        let first = sizes.next().filter(|&size| !is_extent(size))?;
+        sizes.all(|size| self.namesakes[size] == self.namesakes[first]).then_some(first)
     }
 
     /// Returns the spelling of a variable, or of its original if it is a local copy, as after `n = c%used`.
     fn original_name(&self, variables: &[AxisVariable], variable: usize) -> usize {
-        let is_copy = |it: usize| variables[it].is_local && self.sources[it].len() == 1;
+        let is_copy = |candidate: usize| variables[candidate].is_local && self.sources[candidate].len() == 1;
         self.namesakes[self.ancestors(variable, &is_copy).and_then(|mut chain| chain.pop()).unwrap_or(variable)]
     }
 
     /// Returns the pairs from which two variables take their values, and whether the variables have a common source.
     /// Returns `None` if the count has only common sources.
     pub(super) fn keys(&self, count: usize, capacity: usize) -> Option<(Vec<[usize; 2]>, bool)> {
-        let names = |variables: &[usize]| variables.iter().map(|&it| self.namesakes[it]).collect::<FxHashSet<_>>();
+        let names =
+            |variables: &[usize]| variables.iter().map(|&variable| self.namesakes[variable]).collect::<FxHashSet<_>>();
         let capacities = names(&self.ancestors(capacity, &|_| true)?);
-        let is_own = |variable: usize| !capacities.contains(&self.namesakes[variable]);
-        let (own, common): (Vec<_>, Vec<_>) = self.ancestors(count, &is_own)?.into_iter().partition(|&it| is_own(it));
-        let may_differ =
-            common.is_empty() || own.iter().any(|&it| self.sources[it].first().is_none_or(Option::is_none));
-        let keys = names(&own).into_iter().flat_map(|count| capacities.iter().map(move |&capacity| [count, capacity]));
+        let is_unshared = |variable: usize| !capacities.contains(&self.namesakes[variable]);
+        let (unshared, common): (Vec<_>, Vec<_>) =
+            self.ancestors(count, &is_unshared)?.into_iter().partition(|&ancestor| is_unshared(ancestor));
+        let may_differ = common.is_empty()
+            || unshared.iter().any(|&ancestor| self.sources[ancestor].first().is_none_or(Option::is_none));
+        let keys =
+            names(&unshared).into_iter().flat_map(|count| capacities.iter().map(move |&capacity| [count, capacity]));
         may_differ.then(|| (keys.filter(|key| self.pairs.contains_key(key)).collect(), !common.is_empty()))
     }
 
@@ -141,8 +154,10 @@ impl ProgramLengths {
     pub(super) fn usage(&self, count: usize, capacity: usize) -> Option<&PairUsage> {
         let (keys, is_related) = self.keys(count, capacity)?;
         let usages = keys.iter().map(|key| &self.pairs[key]);
-        let doubts = |it: &PairUsage| it.mixing.len().saturating_sub(1) + usize::from(is_related);
-        let needed = |it: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubts(it);
-        usages.filter(|it| it.consistent.len() >= needed(it)).max_by_key(|it| (it.is_deliberate, it.consistent.len()))
+        let doubt_count = |usage: &PairUsage| usage.mixing.len().saturating_sub(1) + usize::from(is_related);
+        let threshold = |usage: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubt_count(usage);
+        usages
+            .filter(|usage| usage.consistent.len() >= threshold(usage))
+            .max_by_key(|usage| (usage.is_deliberate, usage.consistent.len()))
     }
 }

@@ -60,15 +60,15 @@ fn stars_and_squares() {
     assert_eq!(inferred(&points(&[[1, 0], [-1, 0], [0, 1], [0, -1]])), "PC1o + C1oP");
     assert_eq!(inferred(&points(&[[0, 0], [1, 1]])), "PP + F1oF1o");
     assert_eq!(inferred(&points(&[[0, -2], [0, -1], [1, -1], [-1, -1]])), "PB2o + C1B1o");
-    let sobel: Vec<_> = (-1..=1).flat_map(|i| (-1..=1).map(move |j| [i, j])).filter(|at| *at != [0, 0]).collect();
+    let sobel: Vec<_> = (-1..=1).flat_map(|i| (-1..=1).map(move |j| [i, j])).filter(|point| *point != [0, 0]).collect();
     assert_eq!(inferred(&points(&sobel)), "C1C1o + C1oC1");
     let cube: Vec<_> = (0..27).map(|n| [n % 3 - 1, n / 3 % 3 - 1, n / 9 - 1]).collect();
     assert_eq!(inferred(&points(&cube)), "C1C1C1");
     let seven: Vec<_> =
-        cube.iter().copied().filter(|at| at.iter().filter(|offset| **offset != 0).count() < 2).collect();
+        cube.iter().copied().filter(|point| point.iter().filter(|offset| **offset != 0).count() < 2).collect();
     assert_eq!(inferred(&points(&seven)), "PPC1 + PC1P + C1PP");
     let nineteen: Vec<_> =
-        cube.iter().copied().filter(|at| at.iter().filter(|offset| **offset != 0).count() < 3).collect();
+        cube.iter().copied().filter(|point| point.iter().filter(|offset| **offset != 0).count() < 3).collect();
     assert_eq!(inferred(&points(&nineteen)), "PC1C1 + C1PC1 + C1C1P");
 }
 
@@ -93,27 +93,28 @@ fn depth_and_rank_cost_nothing() {
     let thousand: Vec<i64> = (0..1000).collect();
     assert_eq!(one_dimension(&thousand), "F999");
     let axes = |axis: usize, offset: i64| {
-        read(&std::array::from_fn::<_, 15, _>(|at| Some(if at == axis { offset } else { 0 })))
+        read(&std::array::from_fn::<_, 15, _>(|dimension| Some(if dimension == axis { offset } else { 0 })))
     };
     let star: Vec<_> = (0..15).flat_map(|axis| [-1, 0, 1].map(|offset| axes(axis, offset))).collect();
     assert_eq!(inferred(&star).split(" + ").count(), 15);
-    let seven: Vec<_> =
-        (0..2187i64).map(|n| std::array::from_fn::<_, 7, _>(|d| n / 3i64.pow(d as u32) % 3 - 1)).collect();
+    let seven: Vec<_> = (0..2187i64)
+        .map(|n| std::array::from_fn::<_, 7, _>(|dimension| n / 3i64.pow(dimension as u32) % 3 - 1))
+        .collect();
     assert_eq!(inferred(&points(&seven)), "C1".repeat(7));
     assert!(start.elapsed() < Duration::from_secs(20), "{:?}", start.elapsed());
 }
 
 #[test]
 fn shortest_joins_and_drops() {
-    let of = |offsets: &[i64]| match infer_regions(
-        &points(&offsets.iter().map(|o| [*o]).collect::<Vec<_>>()),
+    let regions_of = |offsets: &[i64]| match infer_regions(
+        &points(&offsets.iter().map(|offset| [*offset]).collect::<Vec<_>>()),
         RegionLanguage::Paper,
     ) {
         Inferred::Exact(union) => union,
-        other => panic!("{other:?}"),
+        result => panic!("{result:?}"),
     };
-    let wordy = of(&[0, 1, 2]).union(&of(&[0, -1, -2])).union(&of(&[0]));
-    assert_eq!(shortest(&wordy).as_ref().map(text).as_deref(), Some("C2"));
+    let redundant_union = regions_of(&[0, 1, 2]).union(&regions_of(&[0, -1, -2])).union(&regions_of(&[0]));
+    assert_eq!(shortest(&redundant_union).as_ref().map(text).as_deref(), Some("C2"));
     assert_eq!(shortest(&crate::region::Unf::empty(1)), None);
 }
 
@@ -140,11 +141,16 @@ fn irregular_reads_take_bounded_time() {
             let inferred = infer_regions(&reads, RegionLanguage::Paper);
             // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
             assert!(start.elapsed() < Duration::from_secs(40), "{rank} {count} {reach}: {:?}", start.elapsed());
-            let (Inferred::Exact(around) | Inferred::Bounds { at_most: around, .. }) = &inferred else { continue };
-            let point = |read: &crate::region::SubscriptScheme| -> Vec<i64> {
-                read.components.iter().map(|own| if let Component::Within(at) = own { *at } else { 99_999 }).collect()
+            let (Inferred::Exact(upper_bound) | Inferred::Bounds { at_most: upper_bound, .. }) = &inferred else {
+                continue;
             };
-            assert!(reads.iter().all(|read| around.holds(&point(read))), "{rank} {count} {reach}");
+            let point = |read: &crate::region::SubscriptScheme| -> Vec<i64> {
+                read.components
+                    .iter()
+                    .map(|component| if let Component::Within(offset) = component { *offset } else { 99_999 })
+                    .collect()
+            };
+            assert!(reads.iter().all(|read| upper_bound.holds(&point(read))), "{rank} {count} {reach}");
         }
     }
 }

@@ -23,8 +23,8 @@ fn free(offset: i64) -> Option<DecodedIndex> {
 }
 
 fn places(reads: &[&[Option<DecodedIndex>]]) -> Vec<SubscriptScheme> {
-    let code = |place: &Option<DecodedIndex>| place.map(|place| place.code().expect("it has an integer"));
-    reads.iter().map(|places| read(&places.iter().map(code).collect::<Vec<_>>())).collect()
+    let code = |index: &Option<DecodedIndex>| index.map(|index| index.code().expect("it has an integer"));
+    reads.iter().map(|indices| read(&indices.iter().map(code).collect::<Vec<_>>())).collect()
 }
 
 fn inferred(reads: &[SubscriptScheme]) -> String {
@@ -60,7 +60,7 @@ fn runs_away_from_the_origin_are_shifted() {
 
 #[test]
 fn boxes_are_as_large_as_can_be() {
-    let points = |points: &[[i64; 2]]| inferred(&points.iter().map(|at| read(&at.map(Some))).collect::<Vec<_>>());
+    let points = |points: &[[i64; 2]]| inferred(&points.iter().map(|point| read(&point.map(Some))).collect::<Vec<_>>());
     assert_eq!(points(&[[0, 2], [0, -2], [2, 0], [-2, 0]]), "PS(-2) + PS(2) + S(-2)P + S(2)P");
     assert_eq!(points(&[[0, 0], [2, -2], [3, -2], [2, -3], [3, -3]]), "PP + S(2,1)S(-2,1)");
     assert_eq!(points(&[[2, 0], [2, 2], [2, 3]]), "S(2)P + S(2)S(2,1)");
@@ -87,11 +87,11 @@ fn directions_and_fixed_indices_stand_by_themselves() {
 fn a_set_that_needs_too_many_constants_gets_bounds() {
     let irregular: Vec<i64> = (0..30).map(|n| n * n).collect();
     assert_eq!(offsets(&irregular), format!("F1 <= F{}", 29 * 29));
-    let both: Vec<i64> = irregular.iter().flat_map(|offset| [*offset, -offset]).collect();
-    assert_eq!(offsets(&both), format!("C1 <= C{}", 29 * 29));
-    let turned: Vec<_> = irregular.iter().map(|offset| [along(2, *offset)]).chain([[usual(-1)]]).collect();
-    let turned: Vec<&[Option<DecodedIndex>]> = turned.iter().map(|read| read.as_slice()).collect();
-    assert_eq!(inferred(&places(&turned)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
+    let symmetric_offsets: Vec<i64> = irregular.iter().flat_map(|offset| [*offset, -offset]).collect();
+    assert_eq!(offsets(&symmetric_offsets), format!("C1 <= C{}", 29 * 29));
+    let transposed_reads: Vec<_> = irregular.iter().map(|offset| [along(2, *offset)]).chain([[usual(-1)]]).collect();
+    let transposed_reads: Vec<&[Option<DecodedIndex>]> = transposed_reads.iter().map(|read| read.as_slice()).collect();
+    assert_eq!(inferred(&places(&transposed_reads)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
     let fixed: Vec<_> = irregular.iter().map(|index| [Some(Fixed(*index))]).chain([[usual(-1)]]).collect();
     let fixed: Vec<&[Option<DecodedIndex>]> = fixed.iter().map(|read| read.as_slice()).collect();
     assert_eq!(inferred(&places(&fixed)), "B1o <= B1o + X?");
@@ -100,10 +100,11 @@ fn a_set_that_needs_too_many_constants_gets_bounds() {
 
 #[test]
 fn shortest_writes_runs_as_one() {
-    let shifted = |by, depth| Interval::shifted(by, depth).expect("valid");
-    let of =
-        |intervals: &[Interval]| Unf::new(1, intervals.iter().map(|one| Scheme::new(vec![Component::Within(*one)])));
-    let union = of(&[shifted(4, 2), shifted(2, 0), shifted(3, 0), Interval::ORIGIN, shifted(-2, 0)]);
+    let shifted = |offset, depth| Interval::shifted(offset, depth).expect("valid");
+    let union_of = |intervals: &[Interval]| {
+        Unf::new(1, intervals.iter().map(|interval| Scheme::new(vec![Component::Within(*interval)])))
+    };
+    let union = union_of(&[shifted(4, 2), shifted(2, 0), shifted(3, 0), Interval::ORIGIN, shifted(-2, 0)]);
     assert_eq!(shortest(&union).as_ref().map(text).as_deref(), Some("P + S(-2) + S(2,4)"));
     assert_eq!(shifted(1, 2), Interval::new(0, 3, false).expect("valid"));
     assert_eq!(shifted(-1, 0), Interval::new(-1, 0, false).expect("valid"));
@@ -121,23 +122,28 @@ fn irregular_reads_take_bounded_time() {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
             ((state >> 33) % limit) as i64
         };
-        let mut place = || match next(16) {
+        let mut random_index = || match next(16) {
             0 => None,
             1 => Some(Fixed(next(5))),
             2 => along(1, next(3)),
             _ => usual(next(2 * reach + 1) - reach as i64),
         };
-        let reads: Vec<Vec<_>> = (0..count).map(|_| (0..rank).map(|_| place()).collect()).collect();
+        let reads: Vec<Vec<_>> = (0..count).map(|_| (0..rank).map(|_| random_index()).collect()).collect();
         let reads = places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>());
         let start = Instant::now();
-        let found = infer_regions(&reads, RegionLanguage::Extended);
+        let inferred = infer_regions(&reads, RegionLanguage::Extended);
         // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
         assert!(start.elapsed() < Duration::from_secs(60), "{rank} {count} {reach}: {:?}", start.elapsed());
-        let (Inferred::Exact(around) | Inferred::Bounds { at_most: around, .. }) = &found else { continue };
-        let point = |read: &SubscriptScheme| -> Vec<i64> {
-            read.components.iter().map(|own| if let Component::Within(at) = own { *at } else { 99_999 }).collect()
+        let (Inferred::Exact(upper_bound) | Inferred::Bounds { at_most: upper_bound, .. }) = &inferred else {
+            continue;
         };
-        assert!(reads.iter().all(|read| around.holds(&point(read))), "{rank} {count} {reach}");
+        let point = |read: &SubscriptScheme| -> Vec<i64> {
+            read.components
+                .iter()
+                .map(|component| if let Component::Within(code) = component { *code } else { 99_999 })
+                .collect()
+        };
+        assert!(reads.iter().all(|read| upper_bound.holds(&point(read))), "{rank} {count} {reach}");
     }
 }
 
@@ -153,8 +159,8 @@ fn place() -> impl Strategy<Value = Option<DecodedIndex>> {
     ]
 }
 
-fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
-    prop::collection::vec(prop::collection::vec(place(), rank), 1..=most)
+fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
+    prop::collection::vec(prop::collection::vec(place(), rank), 1..=max_count)
         .prop_map(|reads| places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>()))
 }
 
@@ -163,7 +169,7 @@ fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<SubscriptScheme>
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
     let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), SomeFixed].map(Some);
-    let codes: Vec<i64> = offsets.chain(fixed).filter_map(|place| place?.code()).collect();
+    let codes: Vec<i64> = offsets.chain(fixed).filter_map(|index| index?.code()).collect();
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
         points = points
@@ -180,13 +186,16 @@ fn same<A: Extent, B: Extent>(left: &Unf<A>, right: &Unf<B>) -> bool {
 
 /// Returns all intervals that these tests can produce and that one region constant denotes.
 fn printable_intervals() -> Vec<Interval> {
-    let touching = (0..=3i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
-    let touching = touching.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
+    let origin_bounds = (0..=3i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
+    let origin_intervals =
+        origin_bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
     let shifted = [(2, 0), (2, 1), (3, 0)].into_iter();
-    let shifted = shifted.flat_map(|(by, depth)| [Interval::shifted(by, depth), Interval::shifted(-by, depth)]);
-    let offsets: Vec<Interval> = touching.chain(shifted).flatten().collect();
+    let shifted =
+        shifted.flat_map(|(offset, depth)| [Interval::shifted(offset, depth), Interval::shifted(-offset, depth)]);
+    let offsets: Vec<Interval> = origin_intervals.chain(shifted).flatten().collect();
     let directions = [Direction::Usual, Direction::Along(2), Direction::Free];
-    let directed = directions.iter().flat_map(|direction| offsets.iter().filter_map(|one| one.along(*direction)));
+    let directed =
+        directions.iter().flat_map(|direction| offsets.iter().filter_map(|interval| interval.along(*direction)));
     directed.chain([Fixed(1), Fixed(2), SomeFixed].map(Interval::from_index)).collect()
 }
 
@@ -211,10 +220,10 @@ fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
             .flat_map(|start: &Vec<_>| components.iter().map(move |last| [start.as_slice(), &[*last]].concat()))
             .collect();
     }
-    let outside: Vec<_> = window(union.rank()).into_iter().filter(|point| !union.holds(point)).collect();
-    let is_inside = |product: &IntervalScheme| !outside.iter().any(|point| product.holds(point));
-    let inside = products.into_iter().map(Scheme::new).filter(is_inside);
-    Unf::new(union.rank(), inside).drop_subsumed().schemes().to_vec()
+    let outside_points: Vec<_> = window(union.rank()).into_iter().filter(|point| !union.holds(point)).collect();
+    let is_inside = |product: &IntervalScheme| !outside_points.iter().any(|point| product.holds(point));
+    let contained_products = products.into_iter().map(Scheme::new).filter(is_inside);
+    Unf::new(union.rank(), contained_products).drop_subsumed().schemes().to_vec()
 }
 
 /// Returns the fewest region constants with which `count` of the given products cover all `points`, or `None` if there
@@ -222,11 +231,11 @@ fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
 fn fewest_constants(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> Option<usize> {
     let Some(first) = points.first() else { return Some(0) };
     let next = count.checked_sub(1)?;
-    let with = |product: &IntervalScheme| {
+    let constants_with = |product: &IntervalScheme| {
         let rest: Vec<_> = points.iter().filter(|point| !product.holds(point)).cloned().collect();
         Some(fewest_constants(&rest, products, next)? + product.constants())
     };
-    products.iter().filter(|product| product.holds(first)).filter_map(with).min()
+    products.iter().filter(|product| product.holds(first)).filter_map(constants_with).min()
 }
 
 proptest! {
@@ -240,8 +249,8 @@ proptest! {
         match infer_regions(&reads, RegionLanguage::Extended) {
             Inferred::Exact(regions) => {
                 prop_assert!(same(&regions, &code), "{}", text(&regions));
-                let is_same = regions.to_index().is_same_set(&code.to_index(), &mut Budget::new(1_000_000));
-                prop_assert!(is_same.expect("small"));
+                let is_same_set = regions.to_index().is_same_set(&code.to_index(), &mut Budget::new(1_000_000));
+                prop_assert!(is_same_set.expect("small"));
                 let products = products_inside(&regions);
                 let points: Vec<_> = window(rank).into_iter().filter(|point| regions.holds(point)).collect();
                 let count = regions.schemes().len();
@@ -251,7 +260,7 @@ proptest! {
                 prop_assert_eq!(fewest(count), Some(constants), "{}", text(&regions));
             }
             Inferred::Nothing => prop_assert!(reads.iter().any(Scheme::is_every)),
-            other => prop_assert!(false, "{:?}", other),
+            result => prop_assert!(false, "{:?}", result),
         }
     }
 }
@@ -278,7 +287,7 @@ proptest! {
 
     #[test]
     fn bounds_of_many_reads_hold(reads in prop::collection::vec((-9i64..=9, place()), 20..40)) {
-        let reads = reads.into_iter().map(|(offset, place)| [usual(offset), place]).collect::<Vec<_>>();
+        let reads = reads.into_iter().map(|(offset, index)| [usual(offset), index]).collect::<Vec<_>>();
         let reads = places(&reads.iter().map(|read| read.as_slice()).collect::<Vec<_>>());
         let code = Unf::new(2, reads.clone()).to_index();
         let mut budget = Budget::new(10_000_000);
@@ -320,7 +329,7 @@ proptest! {
 
     #[test]
     fn intervals_form_a_lattice_with_their_sets((left, right) in (interval(), interval())) {
-        let [a, b] = [left, right].map(|one| one.to_integers());
+        let [a, b] = [left, right].map(|interval| interval.to_integers());
         prop_assert_eq!(left.is_subset(&right), a.is_subset(&b));
         prop_assert_eq!(left.intersection(&right).map(|common| common.to_integers()), a.intersection(&b));
         prop_assert_eq!(left == right, a == b);

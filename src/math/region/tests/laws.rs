@@ -38,9 +38,9 @@ pub(crate) fn specification(rank: usize, terms: usize) -> impl Strategy<Value = 
     prop::collection::vec(product(rank), 1..=terms).prop_map(move |terms| Unf::new(rank, terms))
 }
 
-pub(crate) fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
+pub(crate) fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
     let offset = prop_oneof![1 => Just(None), 12 => (-2i64..=2).prop_map(Some)];
-    prop::collection::vec(prop::collection::vec(offset, rank), 1..=most)
+    prop::collection::vec(prop::collection::vec(offset, rank), 1..=max_count)
         .prop_map(|reads| reads.iter().map(|offsets| read(offsets)).collect())
 }
 
@@ -50,8 +50,12 @@ fn reads_of(union: &Unf<Interval>) -> Vec<SubscriptScheme> {
     let mut reads = Vec::new();
     for scheme in union.schemes() {
         for point in window(scheme.rank(), 3).iter().filter(|point| scheme.holds(point)) {
-            let offsets: Vec<_> =
-                scheme.components.iter().zip(point).map(|(own, at)| (!own.is_every()).then_some(*at)).collect();
+            let offsets: Vec<_> = scheme
+                .components
+                .iter()
+                .zip(point)
+                .map(|(component, offset)| (!component.is_every()).then_some(*offset))
+                .collect();
             reads.push(read(&offsets));
         }
     }
@@ -74,9 +78,9 @@ pub(crate) fn all_printable(union: &Unf<Interval>) -> bool {
     union.schemes().iter().all(|scheme| scheme.components.iter().all(printable))
 }
 
-/// Returns the products that lie inside the set `holds`, using only intervals that a region constant of depth at most 2
+/// Returns the products that lie inside the set `contains`, using only intervals that a region constant of depth at most 2
 /// denotes.
-fn products_inside(rank: usize, holds: impl Fn(&[i64]) -> bool) -> Vec<IntervalScheme> {
+fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<IntervalScheme> {
     let bounds = (0..=2i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
     let intervals =
         bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero))).flatten();
@@ -89,11 +93,11 @@ fn products_inside(rank: usize, holds: impl Fn(&[i64]) -> bool) -> Vec<IntervalS
             .collect();
     }
     let points = window(rank, 3);
-    let lies_inside = |product: &IntervalScheme| points.iter().all(|point| !product.holds(point) || holds(point));
-    let mut found: Vec<_> = products.into_iter().map(Scheme::new).filter(lies_inside).collect();
-    found.sort();
-    found.dedup();
-    found
+    let lies_inside = |product: &IntervalScheme| points.iter().all(|point| !product.holds(point) || contains(point));
+    let mut contained_products: Vec<_> = products.into_iter().map(Scheme::new).filter(lies_inside).collect();
+    contained_products.sort();
+    contained_products.dedup();
+    contained_products
 }
 
 /// Whether `count` products can cover the points, found by trying every candidate for the first uncovered point.
@@ -140,15 +144,15 @@ proptest! {
     #[test]
     fn difference_is_exact((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
         let (left, right) = (a.to_index(), Unf::new(a.rank(), b).to_index());
-        for (one, two) in [(&left, &right), (&right, &left), (&left, &left)] {
-            let rest = one.difference(two, &mut Budget::new(1_000_000)).expect("small");
+        for (minuend, two) in [(&left, &right), (&right, &left), (&left, &left)] {
+            let rest = minuend.difference(two, &mut Budget::new(1_000_000)).expect("small");
             for point in window(a.rank(), 3) {
-                prop_assert_eq!(rest.holds(&point), one.holds(&point) && !two.holds(&point));
-                prop_assert!(rest.schemes().iter().filter(|part| part.holds(&point)).count() <= one.schemes().len());
+                prop_assert_eq!(rest.holds(&point), minuend.holds(&point) && !two.holds(&point));
+                prop_assert!(rest.schemes().iter().filter(|part| part.holds(&point)).count() <= minuend.schemes().len());
             }
-            let uncovered = one.uncovered(two, &mut Budget::new(1_000_000)).expect("small");
+            let uncovered = minuend.uncovered(two, &mut Budget::new(1_000_000)).expect("small");
             prop_assert_eq!(uncovered.is_none(), rest.is_empty());
-            prop_assert_eq!(uncovered.is_none(), inside(one, two));
+            prop_assert_eq!(uncovered.is_none(), inside(minuend, two));
         }
     }
 
@@ -174,12 +178,12 @@ proptest! {
     }
 
     #[test]
-    fn elongation_is_the_least_product_around(read in reads(2, 1), other in product(2)) {
+    fn elongation_is_the_least_product_around(read in reads(2, 1), other_product in product(2)) {
         let point = read[0].map(|offset| *offset);
-        let around = Unf::new(2, [point]);
+        let read_set = Unf::new(2, [point]);
         let product = elongate(&read[0]);
-        prop_assert!(inside(&around, &Unf::new(2, [product.clone()])));
-        prop_assert!(!inside(&around, &Unf::new(2, [other.clone()])) || product.is_subset(&other));
+        prop_assert!(inside(&read_set, &Unf::new(2, [product.clone()])));
+        prop_assert!(!inside(&read_set, &Unf::new(2, [other_product.clone()])) || product.is_subset(&other_product));
     }
 
     #[test]
@@ -192,7 +196,7 @@ proptest! {
                 prop_assert_eq!(shortest(&union), Some(regions));
             }
             Inferred::Nothing => prop_assert!(union.schemes().iter().any(Scheme::is_every)),
-            other => prop_assert!(false, "{:?} for {}", other, text(&union)),
+            result => prop_assert!(false, "{:?} for {}", result, text(&union)),
         }
     }
 

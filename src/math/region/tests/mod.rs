@@ -42,7 +42,7 @@ fn interval_text(interval: &super::Interval) -> String {
         IntervalKind::Fixed => match interval.fixed() {
             Some(DecodedIndex::Fixed(value)) => format!("X({value})"),
             Some(DecodedIndex::SomeFixed) => "X?".to_owned(),
-            other => format!("{other:?}"),
+            index => format!("{index:?}"),
         },
     };
     match interval.direction() {

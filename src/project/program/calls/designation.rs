@@ -47,8 +47,8 @@ impl<'t> Overload<'t> {
         Overload { passed: &NO_OBJECT, procedures: vec![Some(*procedure)] }
     }
 
-    fn of_binding(SpecificBinding { passed, procedures }: SpecificBinding<'t>) -> Self {
-        Overload { passed, procedures }
+    fn of_binding(SpecificBinding { passed: passed_object, procedures }: SpecificBinding<'t>) -> Self {
+        Overload { passed: passed_object, procedures }
     }
 
     /// Returns the overload's interface. Overriding bindings differ only in the type of the passed object, so the
@@ -74,15 +74,15 @@ impl<'f, 't> SiteFinder<'f, 't> {
     pub(super) fn sites(&mut self, statement: StatementId) -> Vec<DesignatedSite<'t>> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (context, kind) = (ExpressionContext { tree, resolved, statement }, &tree.statements[statement].kind);
-        let mut found = Vec::new();
+        let mut sites = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, access| {
-            found.extend(self.reference(context, reference, access == Access::Called));
+            sites.extend(self.reference(context, reference, access == Access::Called));
         });
-        walk_expressions(&tree.names, kind, &mut |expression| self.operations(context, expression, &mut found));
+        walk_expressions(&tree.names, kind, &mut |expression| self.operations(context, expression, &mut sites));
         if let StatementKind::Assignment { target, value } = kind.executed() {
-            found.extend(self.assignment(context, target, value));
+            sites.extend(self.assignment(context, target, value));
         }
-        found
+        sites
     }
 
     fn reference(
@@ -133,7 +133,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         }
         let designation = designate(self.procedures, id);
         let form = if matches!(designation, Designation::Variable(_)) { CallForm::Indirect } else { CallForm::Direct };
-        (CallSite { form, interface: symbol.kind.interface().map(|it| &**it), ..site }, vec![designation])
+        (CallSite { form, interface: symbol.kind.interface().map(|interface| &**interface), ..site }, vec![designation])
     }
 
     /// Finds the procedures that a call through an object, such as `call a%f(x)`, may invoke.
@@ -156,10 +156,10 @@ impl<'f, 't> SiteFinder<'f, 't> {
         &mut self,
         context: ExpressionContext<'t>,
         expression: &'t Expression,
-        found: &mut Vec<DesignatedSite<'t>>,
+        sites: &mut Vec<DesignatedSite<'t>>,
     ) {
         if let ExpressionKind::Unary(operator, operand) = &expression.kind {
-            found.extend(self.operation(context, OperatorName::unary(*operator), &[Some(operand)], expression.span));
+            sites.extend(self.operation(context, OperatorName::unary(*operator), &[Some(operand)], expression.span));
         }
         let ExpressionKind::Binary(operations) = &expression.kind else { return };
         // A chain of powers associates to the right, so the operands of each power are not adjacent in it.
@@ -169,7 +169,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let mut left = Some(&operations.first);
         for (operator, right) in &operations.rest {
             let span = Span { end: right.span.end.max(expression.span.start), ..expression.span };
-            found.extend(self.operation(context, OperatorName::binary(*operator), &[left.take(), Some(right)], span));
+            sites.extend(self.operation(context, OperatorName::binary(*operator), &[left.take(), Some(right)], span));
         }
     }
 
@@ -243,11 +243,14 @@ impl<'f, 't> SiteFinder<'f, 't> {
             overloads.extend(specifics.procedures.iter().map(Overload::of_procedure));
             for (position, type_) in structures.iter().enumerate() {
                 let bindings = type_.iter().flat_map(|type_| context.resolved.specific_bindings(*type_, name));
-                overloads.extend(bindings.map(Overload::of_binding).filter(|it| passes_operand(it, position)));
+                overloads
+                    .extend(bindings.map(Overload::of_binding).filter(|overload| passes_operand(overload, position)));
             }
         }
-        overloads.retain(|it| {
-            it.interface().is_none_or(|it| overload::fit(context, &site.arguments, it) != ArgumentFit::No)
+        overloads.retain(|overload| {
+            overload
+                .interface()
+                .is_none_or(|interface| overload::fit(context, &site.arguments, interface) != ArgumentFit::No)
         });
         (!overloads.is_empty()).then(|| self.select(context, site, overloads, None, is_closed))
     }
@@ -269,28 +272,34 @@ impl<'f, 't> SiteFinder<'f, 't> {
             }
             overload.interface().map_or(ArgumentFit::Maybe, |interface| overload::fit(context, &arguments, interface))
         };
-        let fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
-        let best = fits.iter().copied().max().unwrap_or(ArgumentFit::No);
+        let overload_fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
+        let best = overload_fits.iter().copied().max().unwrap_or(ArgumentFit::No);
         // If nothing fits, a type here differs from the compiler's, and every overload remains possible.
-        let least = best.min(ArgumentFit::Maybe);
-        let kept: Vec<_> = overloads.iter().zip(fits).filter(|(_, fit)| *fit >= least).map(|(it, _)| it).collect();
-        let Some(first) = kept.first() else { return (site, Vec::new()) };
+        let minimum_fit = best.min(ArgumentFit::Maybe);
+        let candidates: Vec<_> = overloads
+            .iter()
+            .zip(overload_fits)
+            .filter(|(_, fit)| *fit >= minimum_fit)
+            .map(|(overload, _)| overload)
+            .collect();
+        let Some(first) = candidates.first() else { return (site, Vec::new()) };
         if let Some(object) = object {
-            if kept.iter().any(|overload| overload.passed != first.passed) {
+            if candidates.iter().any(|overload| overload.passed != first.passed) {
                 site.arguments.extend(passed_object(object, &PassedObject::First));
                 return (site, Vec::new());
             }
             site.arguments.extend(passed_object(object, first.passed));
         }
-        let procedures = kept.iter().flat_map(|overload| &overload.procedures);
-        let designation =
-            |it: &Option<_>| it.map_or(Designation::Unknown, |it| designate_specific(self.procedures, it));
+        let procedures = candidates.iter().flat_map(|overload| &overload.procedures);
+        let designation = |procedure: &Option<_>| {
+            procedure.map_or(Designation::Unknown, |procedure| designate_specific(self.procedures, procedure))
+        };
         let mut designations: Vec<_> = procedures.map(designation).collect();
         let is_certain = is_closed || best == ArgumentFit::Yes;
-        if !is_certain || kept.iter().any(|overload| overload.procedures.is_empty()) {
+        if !is_certain || candidates.iter().any(|overload| overload.procedures.is_empty()) {
             designations.push(Designation::Unknown);
         }
-        site.interface = first.interface().filter(|_| is_certain && kept.len() == 1);
+        site.interface = first.interface().filter(|_| is_certain && candidates.len() == 1);
         (site, designations)
     }
 
@@ -365,8 +374,8 @@ fn operand_argument(value: Option<Cow<'_, Expression>>) -> SiteArgument<'_> {
 }
 
 /// Returns the object of a type-bound call as an argument; `None` for NOPASS.
-fn passed_object<'t>(object: &Expression, passed: &'t PassedObject<String>) -> Option<SiteArgument<'t>> {
-    let keyword = match passed {
+fn passed_object<'t>(object: &Expression, passing: &'t PassedObject<String>) -> Option<SiteArgument<'t>> {
+    let keyword = match passing {
         PassedObject::First => None,
         PassedObject::Named(name) => Some(name.as_str()),
         PassedObject::Nowhere => return None,
@@ -378,9 +387,9 @@ fn passed_object<'t>(object: &Expression, passed: &'t PassedObject<String>) -> O
 fn passes_operand(overload: &Overload<'_>, position: usize) -> bool {
     match overload.passed {
         PassedObject::First => position == 0,
-        PassedObject::Named(name) => {
-            overload.interface().is_none_or(|it| it.dummies.get(position).is_some_and(|dummy| dummy.name == *name))
-        }
+        PassedObject::Named(name) => overload
+            .interface()
+            .is_none_or(|interface| interface.dummies.get(position).is_some_and(|dummy| dummy.name == *name)),
         PassedObject::Nowhere => false,
     }
 }

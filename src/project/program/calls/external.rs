@@ -27,7 +27,7 @@ pub(super) struct ExternalDefinition {
 /// Returns the external procedures that a file defines.
 pub(super) fn definitions(tree: &Tree) -> Vec<ExternalDefinition> {
     let is_beside_program = tree.has_main_program();
-    let mut found = Vec::new();
+    let mut definitions = Vec::new();
     for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.parent.is_none()) {
         let Some(subprogram) = tree.subprogram(id) else { continue };
         let procedure = ExternalDefinition {
@@ -40,12 +40,12 @@ pub(super) fn definitions(tree: &Tree) -> Vec<ExternalDefinition> {
         for statement in &tree.statements[unit.first..=unit.last] {
             if let StatementKind::Entry { name, .. } = &statement.kind {
                 let name = tree.names.text(name.name).to_owned();
-                found.push(ExternalDefinition { name, is_entry: true, ..procedure.clone() });
+                definitions.push(ExternalDefinition { name, is_entry: true, ..procedure.clone() });
             }
         }
-        found.push(procedure);
+        definitions.push(procedure);
     }
-    found
+    definitions
 }
 
 /// A definition with its file.
@@ -70,9 +70,9 @@ impl ExternalProcedures {
         for located in definitions {
             by_name.entry(located.1.name.clone()).or_default().push(located);
         }
-        for namesakes in by_name.values_mut() {
-            if namesakes.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
-                namesakes.retain(|(file, _)| is_named(file));
+        for same_name_definitions in by_name.values_mut() {
+            if same_name_definitions.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
+                same_name_definitions.retain(|(file, _)| is_named(file));
             }
         }
         ExternalProcedures { by_name, layout }
@@ -108,8 +108,12 @@ impl ExternalProcedures {
 
     /// Like `has_namesakes`, but ignores procedures in files that have a main program.
     pub(super) fn has_shared_namesakes(&self, name: &str) -> bool {
-        let mut shared = self.all(name).iter().filter(|(_, it)| !it.is_beside_program).map(|(_, it)| it.fingerprint);
-        shared.next().is_some_and(|first| shared.any(|other| other != first))
+        let mut shared = self
+            .all(name)
+            .iter()
+            .filter(|(_, definition)| !definition.is_beside_program)
+            .map(|(_, definition)| definition.fingerprint);
+        shared.next().is_some_and(|first| shared.any(|fingerprint| fingerprint != first))
     }
 
     /// Returns the files that define the procedure to which `name` may refer in the file `user`. The result has several
@@ -132,7 +136,10 @@ impl ExternalProcedures {
     ) -> Vec<&LocatedDefinition> {
         let path = &user.source.texts.root().path;
         let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
-        let suitable = self.all(name).iter().filter(|(file, it)| suitable(it) && !self.layout.is_foreign(file, path));
+        let suitable = self
+            .all(name)
+            .iter()
+            .filter(|(file, definition)| suitable(definition) && !self.layout.is_foreign(file, path));
         let (foreign, mut chosen): (Vec<_>, Vec<_>) = suitable.partition(is_foreign);
         if chosen.len() > 1 {
             let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();
@@ -142,11 +149,11 @@ impl ExternalProcedures {
             |(file, _): &&LocatedDefinition| paths::resolved(file).parent() == paths::resolved(path).parent();
         if !foreign.is_empty() && !chosen.iter().any(is_neighbour) && !user.has_main_program() {
             let is_last_resort = chosen.is_empty();
-            chosen.extend(foreign.into_iter().filter(|one| is_last_resort || is_neighbour(one)));
+            chosen.extend(foreign.into_iter().filter(|candidate| is_last_resort || is_neighbour(candidate)));
         }
         let mut distinct: Vec<&LocatedDefinition> = Vec::new();
         for candidate in chosen {
-            if distinct.iter().all(|known| known.1.fingerprint != candidate.1.fingerprint) {
+            if distinct.iter().all(|earlier_candidate| earlier_candidate.1.fingerprint != candidate.1.fingerprint) {
                 distinct.push(candidate);
             }
         }

@@ -107,9 +107,9 @@ impl<'t> FileCalls<'t> {
         let mut files: Vec<PathBuf> = Vec::new();
         for location in self.sites.iter().flat_map(|site| self.summarised(site)) {
             if let ProcedureLocation::OtherFile { file, .. } = location
-                && let Err(at) = files.binary_search_by(|known| known.as_path().cmp(file))
+                && let Err(position) = files.binary_search_by(|listed_file| listed_file.as_path().cmp(file))
             {
-                files.insert(at, file.to_path_buf());
+                files.insert(position, file.to_path_buf());
             }
         }
         files
@@ -117,22 +117,29 @@ impl<'t> FileCalls<'t> {
 
     /// Returns the procedures of this file that a statement may call or passes as arguments.
     pub fn callees_of_statement(&self, statement: StatementId) -> Vec<UnitId> {
-        let mut found = Vec::new();
+        let mut callees = Vec::new();
         for site in self.sites(statement) {
             let names = site.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
-            let passed = names.filter_map(|name| self.named(self.procedures.resolved.symbol_at(statement, name.name)?));
-            found.extend(site.candidates().into_iter().flatten().chain(passed).filter_map(ProcedureLocation::own_unit));
+            let procedure_arguments =
+                names.filter_map(|name| self.named(self.procedures.resolved.symbol_at(statement, name.name)?));
+            callees.extend(
+                site.candidates()
+                    .into_iter()
+                    .flatten()
+                    .chain(procedure_arguments)
+                    .filter_map(ProcedureLocation::own_unit),
+            );
         }
-        found
+        callees
     }
 
     /// Returns the procedures of this file that a unit may call or passes as arguments, in source order.
     pub fn callees(&self, unit: UnitId) -> Vec<UnitId> {
         let statements = self.procedures.statements(unit).iter();
-        let mut found: Vec<UnitId> = statements.flat_map(|&id| self.callees_of_statement(id)).collect();
-        found.sort_unstable();
-        found.dedup();
-        found
+        let mut callees: Vec<UnitId> = statements.flat_map(|&id| self.callees_of_statement(id)).collect();
+        callees.sort_unstable();
+        callees.dedup();
+        callees
     }
 
     /// Returns the strongly connected components of the executable units, callees before their callers.
@@ -178,8 +185,8 @@ impl<'t> FileCalls<'t> {
             let locations = match *designation {
                 Designation::Defined(location) => vec![Some(location)],
                 Designation::External(name) if !is_doubtful => {
-                    let known = externals.entry((name, site.is_function));
-                    known.or_insert_with(|| self.external(name, site.is_function)).clone()
+                    let cache_entry = externals.entry((name, site.is_function));
+                    cache_entry.or_insert_with(|| self.external(name, site.is_function)).clone()
                 }
                 Designation::Variable(symbol) => {
                     let (locations, interface) = self.indirect(symbol);
@@ -196,7 +203,7 @@ impl<'t> FileCalls<'t> {
         }
         site.resolution = match candidates.as_slice() {
             [] | [None] => self.library(&site).map_or(CallResolution::Unknown, CallResolution::Library),
-            [Some(only)] => CallResolution::Known(*only),
+            [Some(location)] => CallResolution::Known(*location),
             _ => CallResolution::OneOf(candidates),
         };
         site
@@ -205,36 +212,38 @@ impl<'t> FileCalls<'t> {
     /// Returns the library procedure that a call invokes, given that no procedure of the project was found for it.
     fn library(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
         let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
-        let listed = library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
+        let library_entry =
+            library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
         let is_in_c = matches!(site.form, CallForm::Direct | CallForm::Generic)
             && site.interface.is_some_and(ProcedureInterface::changes_arguments_only);
-        listed.or(is_in_c.then_some(LibraryProcedure::ChangesArguments))
+        library_entry.or(is_in_c.then_some(LibraryProcedure::ChangesArguments))
     }
 
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands
     /// for an unknown procedure.
     fn external(&self, name: &'t str, is_function: bool) -> Vec<Option<ProcedureLocation<'t>>> {
-        if let Some(own) = self.procedures.own_external(name) {
-            return vec![own.map(ProcedureLocation::Here)];
+        if let Some(own_unit) = self.procedures.own_external(name) {
+            return vec![own_unit.map(ProcedureLocation::Here)];
         }
-        let found = self.externals().nearest(name, self.procedures.tree, &|it| it.is_function == is_function);
+        let definitions =
+            self.externals().nearest(name, self.procedures.tree, &|definition| definition.is_function == is_function);
         // The nearest definition of a replaceable handler may not be the one that is linked.
         let is_replaced = Termination::from_name(name) == Some(Termination::ReplaceableHandler)
             && self.externals().has_shared_namesakes(name);
-        if found.is_empty() || is_replaced || limits::exceeds!(found.len(), MAX_NAMESAKES) {
+        if definitions.is_empty() || is_replaced || limits::exceeds!(definitions.len(), MAX_NAMESAKES) {
             return vec![None];
         }
         let location = |file: &'t Path| ProcedureLocation::OtherFile { file, module: None, name };
-        found.into_iter().map(|(file, definition)| (!definition.is_entry).then(|| location(file))).collect()
+        definitions.into_iter().map(|(file, definition)| (!definition.is_entry).then(|| location(file))).collect()
     }
 
     /// Returns the external procedure with this name, unless several different procedures have the name.
     fn only_external(&self, name: &'t str) -> Option<ProcedureLocation<'t>> {
-        if let Some(own) = self.procedures.own_external(name) {
-            return own.map(ProcedureLocation::Here);
+        if let Some(own_unit) = self.procedures.own_external(name) {
+            return own_unit.map(ProcedureLocation::Here);
         }
         let externals = Some(self.externals()).filter(|externals| !externals.has_namesakes(name))?;
-        let (file, _) = *externals.nearest(name, self.procedures.tree, &|it| !it.is_entry).first()?;
+        let (file, _) = *externals.nearest(name, self.procedures.tree, &|definition| !definition.is_entry).first()?;
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
@@ -256,10 +265,10 @@ impl<'t> FileCalls<'t> {
         };
         let mut interface = None;
         if let [ProcedureId::InModule { file, module, name }] = targets
-            && let Some(found) = self.procedures.resolved.procedure_in_module(module, name)
-            && matches!(found.name, Specific::OfModule(origin) if origin.file == file)
+            && let Some(procedure) = self.procedures.resolved.procedure_in_module(module, name)
+            && matches!(procedure.name, Specific::OfModule(origin) if origin.file == file)
         {
-            interface = found.interface;
+            interface = procedure.interface;
         }
         (targets.iter().map(location).collect(), interface)
     }

@@ -141,7 +141,7 @@ impl FlowCollector<'_, '_> {
         if site.resolution == CallResolution::Intrinsic || site.reference.is_none() {
             return;
         }
-        let (mut passed, mut untracked) = (Vec::new(), 0);
+        let (mut procedure_arguments, mut untracked) = (Vec::new(), 0);
         for (argument, position) in site.arguments.iter().zip(site.positions()) {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
             let symbol = argument.expression().and_then(|actual| self.symbol(site.statement, actual));
@@ -152,17 +152,20 @@ impl FlowCollector<'_, '_> {
                 _ if dummy.is_some_and(|dummy| !dummy.is_procedure) => {}
                 (_, None) => untracked = u64::MAX,
                 (ProcedureValue::Unknown, Some(position)) => untracked |= bit(position),
-                (value, Some(position)) => passed.push((value, position)),
+                (value, Some(position)) => procedure_arguments.push((value, position)),
             }
         }
-        if !matches!(site.form, CallForm::Direct | CallForm::Generic) || passed.is_empty() && untracked == 0 {
+        if !matches!(site.form, CallForm::Direct | CallForm::Generic)
+            || procedure_arguments.is_empty() && untracked == 0
+        {
             return;
         }
         let procedures = self.procedures;
         for callee in callees.iter().filter_map(|callee| procedure_id(procedures, *callee)) {
-            let flow =
-                |(value, at): &(ProcedureValue, usize)| (value.clone(), ProcedureVariable::Dummy(callee.clone(), *at));
-            self.found.flows.extend(passed.iter().map(flow));
+            let flow = |(value, position): &(ProcedureValue, usize)| {
+                (value.clone(), ProcedureVariable::Dummy(callee.clone(), *position))
+            };
+            self.found.flows.extend(procedure_arguments.iter().map(flow));
             self.leave_untracked(callee, untracked);
         }
     }
@@ -289,11 +292,14 @@ impl IndirectTargets {
             sources.entry(variable).or_default().push(value);
         }
         sources.retain(|variable, _| match variable {
-            ProcedureVariable::Dummy(procedure, at) => untracked.get(procedure).is_none_or(|bits| bits & bit(*at) == 0),
+            ProcedureVariable::Dummy(procedure, position) => {
+                untracked.get(procedure).is_none_or(|bits| bits & bit(*position) == 0)
+            }
             ProcedureVariable::Pointer { .. } => true,
         });
-        let known = sources.keys().filter_map(|&variable| Some((variable.clone(), targets(variable, &sources)?)));
-        IndirectTargets(known.collect())
+        let variable_targets =
+            sources.keys().filter_map(|&variable| Some((variable.clone(), targets(variable, &sources)?)));
+        IndirectTargets(variable_targets.collect())
     }
 
     /// Returns the procedures that a procedure pointer or dummy procedure may denote, if all of them are known.
@@ -312,21 +318,21 @@ fn targets(
     variable: &ProcedureVariable,
     sources: &FxHashMap<&ProcedureVariable, Vec<&ProcedureValue>>,
 ) -> Option<Vec<ProcedureId>> {
-    let mut found: Vec<ProcedureId> = Vec::new();
+    let mut procedures: Vec<ProcedureId> = Vec::new();
     let mut visited = FxHashSet::from_iter([variable]);
     let mut pending = vec![variable];
     while let Some(variable) = pending.pop() {
         for &value in sources.get(variable)? {
             match value {
-                ProcedureValue::Procedure(procedure) if found.contains(procedure) => {}
-                ProcedureValue::Procedure(procedure) => found.push(procedure.clone()),
+                ProcedureValue::Procedure(procedure) if procedures.contains(procedure) => {}
+                ProcedureValue::Procedure(procedure) => procedures.push(procedure.clone()),
                 ProcedureValue::Variable(source) => pending.extend(visited.insert(source).then_some(source)),
                 ProcedureValue::Unknown => return None,
             }
-            if limits::exceeds!(found.len(), MAX_TARGETS) || limits::exceeds!(visited.len(), MAX_VARIABLES) {
+            if limits::exceeds!(procedures.len(), MAX_TARGETS) || limits::exceeds!(visited.len(), MAX_VARIABLES) {
                 return None;
             }
         }
     }
-    (!found.is_empty()).then_some(found)
+    (!procedures.is_empty()).then_some(procedures)
 }

@@ -53,14 +53,14 @@ impl ProgramCalls {
 
     /// Combines the contributions of all files of a project.
     pub fn solve(files: &[(&Path, &FileLinkage)], project: &Project) -> Self {
-        let named: FxHashSet<&Path> = project.paths().iter().map(PathBuf::as_path).collect();
+        let named_files: FxHashSet<&Path> = project.paths().iter().map(PathBuf::as_path).collect();
         let (mut definitions, mut seen) = (Vec::new(), FxHashSet::default());
         // Summaries describe the first configuration of a file, so the later ones define nothing.
         for (path, file) in files.iter().filter(|(path, _)| seen.insert(*path)) {
             definitions.extend(file.externals.iter().map(|definition| (path.to_path_buf(), definition.clone())));
         }
         let externals =
-            ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named.contains(path));
+            ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named_files.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
         ProgramCalls { externals, indirect: IndirectTargets::solve(&flows) }
     }

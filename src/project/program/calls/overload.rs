@@ -18,8 +18,8 @@ pub(super) enum ArgumentFit {
 }
 
 impl ArgumentFit {
-    fn from_knowledge(agrees: Option<bool>) -> Self {
-        agrees.map_or(ArgumentFit::Maybe, |agrees| if agrees { ArgumentFit::Yes } else { ArgumentFit::No })
+    fn from_knowledge(agreement: Option<bool>) -> Self {
+        agreement.map_or(ArgumentFit::Maybe, |is_match| if is_match { ArgumentFit::Yes } else { ArgumentFit::No })
     }
 }
 
@@ -31,14 +31,15 @@ pub(super) fn fit(
 ) -> ArgumentFit {
     let names: Vec<&str> = interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect();
     let positions = associate(arguments, &names);
-    let is_missing =
-        |(at, dummy): (usize, &InterfaceDummy)| !dummy.properties.optional && !positions.contains(&Some(at));
+    let is_missing = |(position, dummy): (usize, &InterfaceDummy)| {
+        !dummy.properties.optional && !positions.contains(&Some(position))
+    };
     if interface.dummies.iter().enumerate().any(is_missing) {
         return ArgumentFit::No;
     }
     let mut fit = ArgumentFit::Yes;
     for (argument, position) in arguments.iter().zip(&positions) {
-        let Some(dummy) = position.and_then(|at| interface.dummies.get(at)) else { return ArgumentFit::No };
+        let Some(dummy) = position.and_then(|position| interface.dummies.get(position)) else { return ArgumentFit::No };
         fit = fit.min(match argument.expression() {
             // The object has selected the binding.
             _ if argument.is_object => ArgumentFit::Yes,
@@ -89,13 +90,13 @@ fn accepts(dummy: ExpressionType, actual: ExpressionType) -> bool {
 /// Returns whether a dummy argument of the derived type `dummy` accepts an actual argument of the derived type
 /// `actual`, or `None` if that is not known.
 fn accepts_derived(resolved: &Resolved, dummy: SymbolType, actual: SymbolType) -> Option<bool> {
-    let (declared, given) = (dummy.derived()?, actual.derived()?);
+    let (declared, actual_type) = (dummy.derived()?, actual.derived()?);
     let is_polymorphic = matches!(dummy.base, BaseType::Class(_));
-    if resolved.is_same_type(given, declared) || is_polymorphic && resolved.extends(given, declared) {
+    if resolved.is_same_type(actual_type, declared) || is_polymorphic && resolved.extends(actual_type, declared) {
         return Some(true);
     }
     // SEQUENCE types of one name may be the same type, and a type that was not found may be any.
     let declared = resolved.derived_type(declared).filter(|table| !table.is_open)?;
-    let is_namesake = resolved.derived_type(given)?.name == declared.name;
-    (!is_namesake && resolved.ancestors(given).all(|table| !table.is_open)).then_some(false)
+    let is_namesake = resolved.derived_type(actual_type)?.name == declared.name;
+    (!is_namesake && resolved.ancestors(actual_type).all(|table| !table.is_open)).then_some(false)
 }

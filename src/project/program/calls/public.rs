@@ -31,15 +31,18 @@ impl<P> Default for PublicProcedures<P> {
 }
 
 impl<P> PublicProcedures<P> {
-    /// Collects the summaries that `known` returns for the module procedures and external procedures of a file.
-    pub fn new(procedures: &FileProcedures<'_>, known: impl Fn(UnitId) -> Option<P>) -> Self {
+    /// Collects the summaries that `summary_of` returns for the module procedures and external procedures of a file.
+    pub fn new(procedures: &FileProcedures<'_>, summary_of: impl Fn(UnitId) -> Option<P>) -> Self {
         let tree = procedures.tree;
         let text = |name| tree.names.text(name).to_owned();
         let public = procedures.public_procedures().into_iter();
-        let named = public.filter_map(|(unit, module, name)| {
-            Some(((module.map(text), text(name)), PublicProcedure { summary: known(unit)?, digest: OnceLock::new() }))
+        let entries = public.filter_map(|(unit, module, name)| {
+            Some((
+                (module.map(text), text(name)),
+                PublicProcedure { summary: summary_of(unit)?, digest: OnceLock::new() },
+            ))
         });
-        PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program() }
+        PublicProcedures { by_name: entries.collect(), has_program: tree.has_main_program() }
     }
 
     /// Returns a hash of all that [`PublicProcedures::get`] knows about a name, or `None` if serialisation fails.

@@ -102,7 +102,7 @@ impl<'t> CallSite<'t> {
 
     /// Returns, for each actual argument, the position of the corresponding dummy argument in [`Self::interface`].
     pub fn positions(&self) -> Vec<Option<usize>> {
-        self.associate(self.interface.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
+        self.associate(self.interface.iter().flat_map(|interface| &interface.dummies).map(|dummy| dummy.name.as_str()))
     }
 
     /// Returns the passed object of a type-bound call: `a` in `call a%f(x)`.
@@ -117,8 +117,9 @@ impl<'t> CallSite<'t> {
 
     /// Returns whether this call site belongs to `reference`, which may be a copy of the reference in the syntax tree.
     pub fn is_made_by(&self, reference: &Reference) -> bool {
-        self.reference.is_some_and(|own| {
-            std::ptr::eq(own, reference) || own.parts[0].name == reference.parts[0].name && own == reference
+        self.reference.is_some_and(|own_reference| {
+            std::ptr::eq(own_reference, reference)
+                || own_reference.parts[0].name == reference.parts[0].name && own_reference == reference
         })
     }
 
@@ -139,16 +140,16 @@ impl<'t> CallSite<'t> {
 
 /// Returns, for each actual argument, the position of the corresponding dummy argument. See [`CallSite::associate`].
 pub(super) fn associate(arguments: &[SiteArgument<'_>], dummies: &[&str]) -> Vec<Option<usize>> {
-    let named = |keyword: &str| dummies.iter().position(|dummy| *dummy == keyword);
+    let position_of = |keyword: &str| dummies.iter().position(|dummy| *dummy == keyword);
     // The passed object uses up one dummy argument, so the positions of the other arguments skip it.
-    let taken = match arguments.last().filter(|argument| argument.is_object) {
-        Some(object) => object.keyword.map_or(Some(0), named),
+    let object_position = match arguments.last().filter(|argument| argument.is_object) {
+        Some(object) => object.keyword.map_or(Some(0), position_of),
         None => Some(usize::MAX),
     };
     let dummy = |(position, argument): (usize, &SiteArgument<'_>)| match argument.keyword {
-        Some(keyword) => named(keyword),
-        None if argument.is_object => taken,
-        None => taken.map(|taken| position + usize::from(taken <= position)),
+        Some(keyword) => position_of(keyword),
+        None if argument.is_object => object_position,
+        None => object_position.map(|object_position| position + usize::from(object_position <= position)),
     };
     arguments.iter().enumerate().map(dummy).collect()
 }
@@ -163,12 +164,13 @@ mod tests {
 
     #[test]
     fn the_passed_object_shifts_the_later_arguments() {
-        let (plain, dummies) = (argument(None, false), ["a", "b", "c"]);
-        let with = |last| associate(&[plain.clone(), plain.clone(), last], &dummies);
-        assert_eq!(with(argument(None, true)), [Some(1), Some(2), Some(0)]);
-        assert_eq!(with(argument(Some("b"), true)), [Some(0), Some(2), Some(1)]);
-        assert_eq!(with(argument(Some("c"), false)), [Some(0), Some(1), Some(2)]);
-        assert_eq!(with(argument(Some("d"), false)), [Some(0), Some(1), None]);
-        assert_eq!(with(argument(Some("d"), true)), [None, None, None]);
+        let (positional_argument, dummies) = (argument(None, false), ["a", "b", "c"]);
+        let associate_with =
+            |last| associate(&[positional_argument.clone(), positional_argument.clone(), last], &dummies);
+        assert_eq!(associate_with(argument(None, true)), [Some(1), Some(2), Some(0)]);
+        assert_eq!(associate_with(argument(Some("b"), true)), [Some(0), Some(2), Some(1)]);
+        assert_eq!(associate_with(argument(Some("c"), false)), [Some(0), Some(1), Some(2)]);
+        assert_eq!(associate_with(argument(Some("d"), false)), [Some(0), Some(1), None]);
+        assert_eq!(associate_with(argument(Some("d"), true)), [None, None, None]);
     }
 }

@@ -29,7 +29,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         for (id, statement) in sums.tree.statements.iter_enumerated() {
             for (entity, spec) in statement.kind.shapes() {
                 let symbol = sums.resolved.symbol_at(id, entity.name.name);
-                let is_declared_here = |&it: &SymbolId| sums.resolved.symbol(it).scope == sums.resolved.scope_of(id);
+                let is_declared_here =
+                    |&candidate: &SymbolId| sums.resolved.symbol(candidate).scope == sums.resolved.scope_of(id);
                 specs.extend(symbol.filter(is_declared_here).map(|symbol| (symbol, (id, spec))));
             }
         }
@@ -45,23 +46,23 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         if !interface.dummies.iter().any(may_assume_shape) {
             return None;
         }
-        let mut found = ActualSizes { line: line_of(sums.tree, id), ..ActualSizes::default() };
+        let mut sizes = ActualSizes { line: line_of(sums.tree, id), ..ActualSizes::default() };
         for (position, argument) in call.arguments().enumerate() {
             let dummy = interface.dummy_for(argument, position, &sums.tree.names)?;
             let (actual, name) = (argument.expression()?, || dummy.name.clone());
             if may_assume_shape(dummy) {
-                found.arrays.push((name(), self.extents(id, actual).unwrap_or_default()));
+                sizes.arrays.push((name(), self.extents(id, actual).unwrap_or_default()));
             }
             match &dummy.shape {
                 _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
-                None => found.scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
+                None => sizes.scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
                 Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
-                    found.vectors.extend(self.vector(id, actual).map(|vector| (name(), vector)));
+                    sizes.vectors.extend(self.vector(id, actual).map(|vector| (name(), vector)));
                 }
                 Some(_) => {}
             }
         }
-        Some(found)
+        Some(sizes)
     }
 
     /// Returns the extents of the array operands of an expression that is assigned to `target`. Each operand has the
@@ -72,14 +73,14 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         target: &Reference,
         value: &Expression,
     ) -> Option<Vec<KnownExtents>> {
-        let mut found = Vec::new();
+        let mut all_extents = Vec::new();
         for operand in self.array_operands(id, value)? {
             let ExpressionKind::Reference(reference) = &operand.kind else { continue };
             let extents = self.extents(id, operand).filter(|extents| !extents.is_empty());
             let extents = extents.or_else(|| self.sibling_extents(id, target, reference));
-            found.extend(extents.or_else(|| self.copy_extents(id, target, reference)));
+            all_extents.extend(extents.or_else(|| self.copy_extents(id, target, reference)));
         }
-        Some(found)
+        Some(all_extents)
     }
 
     /// Returns the extents with which the local array `copy` is allocated, provided that its only other possible shape
@@ -93,9 +94,10 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the operands of an elemental expression that may be arrays, or `None` if it is certainly a scalar.
     fn array_operands<'v>(&self, id: StatementId, value: &'v Expression) -> Option<Vec<&'v Expression>> {
         let sums = self.sums;
-        let (mut pending, mut found, mut is_scalar) = (vec![value], Vec::new(), true);
+        let (mut pending, mut operands, mut is_scalar) = (vec![value], Vec::new(), true);
         while let Some(operand) = pending.pop() {
-            let reference = if let ExpressionKind::Reference(it) = &operand.kind { Some(it) } else { None };
+            let reference =
+                if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
             match (&operand.kind, reference.and_then(|reference| sums.context(id).intrinsic(reference))) {
                 (ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner), _) => pending.push(inner),
                 (ExpressionKind::Binary(operations), _) => pending.extend(operations.operands()),
@@ -106,11 +108,11 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                 _ if sums.resolved.rank(sums.tree, id, operand) == Some(0) => {}
                 _ => {
                     is_scalar = false;
-                    found.push(operand);
+                    operands.push(operand);
                 }
             }
         }
-        (!is_scalar).then_some(found)
+        (!is_scalar).then_some(operands)
     }
 
     /// Returns the extents of a whole array that is a component of the same object as `target`, such as `g%b` for the
@@ -139,19 +141,20 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     fn extents(&mut self, id: StatementId, actual: &Expression) -> Option<KnownExtents> {
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
         let [part] = reference.parts.as_slice() else { return None };
-        let whole = self.whole_extents(id, reference).unwrap_or_default();
-        let Some(list) = part.lists.first() else { return Some(whole) };
+        let whole_extents = self.whole_extents(id, reference).unwrap_or_default();
+        let Some(list) = part.lists.first() else { return Some(whole_extents) };
         let mut extents = Vec::new();
         for (dimension, item) in list.items.iter().enumerate() {
             match &item.value {
                 ArgumentValue::Section(section) => {
                     extents.push(match (&section.lower, &section.upper, &section.stride) {
-                        (None, None, None) => whole.get(dimension).cloned().flatten(),
+                        (None, None, None) => whole_extents.get(dimension).cloned().flatten(),
                         (Some(lower), Some(upper), None) => self.distance(id, Some(lower), upper),
                         _ => None,
                     })
                 }
-                ArgumentValue::Expression(it) if self.sums.resolved.rank(self.sums.tree, id, it) == Some(0) => {}
+                ArgumentValue::Expression(subscript)
+                    if self.sums.resolved.rank(self.sums.tree, id, subscript) == Some(0) => {}
                 _ => return None,
             }
         }
@@ -205,19 +208,22 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         let variable = sums.resolved.symbol(symbol);
         let mut allocation = None;
         for write in sums.scan.writes_of(symbol)? {
-            let is_whole = write.reference.as_name().is_some();
+            let is_whole_array = write.reference.as_name().is_some();
             match write.kind {
                 _ if write.reference.parts.len() > 1 => {}
                 WriteKind::Allocated(model) if allocation.is_none() => allocation = Some((*write, model)),
                 WriteKind::Allocated(_) | WriteKind::Reshaped => return None,
-                WriteKind::Passed(_, true) if is_whole => return None,
-                WriteKind::Assigned(value) if is_whole && variable.is_allocatable => {
+                WriteKind::Passed(_, true) if is_whole_array => return None,
+                WriteKind::Assigned(value) if is_whole_array && variable.is_allocatable => {
                     let keeps_shape = |operand: &Expression| {
                         let ExpressionKind::Reference(array) = &operand.kind else { return false };
                         let array = sums.scan.symbol(write.statement, array).filter(|_| array.as_name().is_some());
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
-                    if self.array_operands(write.statement, value).is_some_and(|it| !it.into_iter().any(keeps_shape)) {
+                    if self
+                        .array_operands(write.statement, value)
+                        .is_some_and(|operands| !operands.into_iter().any(keeps_shape))
+                    {
                         return None;
                     }
                 }

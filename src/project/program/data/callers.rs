@@ -20,18 +20,19 @@ pub(super) fn add_caller_facts(
     let has_known_calls = |&node: &usize| {
         let (procedure, name) = (&program.nodes[node], graph.name(node));
         // A file contributes its procedures once for each of its configurations.
-        let mut namesakes = graph.named(name).iter().map(|&other| &program.nodes[other]);
+        let mut same_name_procedures = graph.named(name).iter().map(|&candidate| &program.nodes[candidate]);
         let mut calls = procedure.callers.iter();
         (has_main || procedure.data.is_private)
             && !procedure.callers.is_empty()
-            && namesakes.all(|other| other.path == procedure.path && other.data.line == procedure.data.line)
+            && same_name_procedures
+                .all(|candidate| candidate.path == procedure.path && candidate.data.line == procedure.data.line)
             && calls.all(|&(caller, call)| call.actuals.is_some() && graph.targets(caller, call.callee).name == name)
             && graph.callers(node).all(|caller| !graph.is_untimed(caller))
     };
     for node in graph.components().iter().rev().flatten().copied().filter(has_known_calls) {
-        let found = CallerSolver { program, effects, facts }.procedure_facts(node);
-        if !found.is_empty() {
-            facts.from_callers.insert(graph.name(node).to_owned(), found);
+        let caller_facts = CallerSolver { program, effects, facts }.procedure_facts(node);
+        if !caller_facts.is_empty() {
+            facts.from_callers.insert(graph.name(node).to_owned(), caller_facts);
         }
     }
 }
@@ -49,38 +50,40 @@ impl CallerSolver<'_, '_> {
             procedure.callers.iter().filter_map(|(caller, call)| Some((*caller, call.actuals.as_ref()?))).collect();
         let Some(&(caller, first)) = calls.first() else { return Vec::new() };
         let path = self.program.nodes[caller].path;
-        let has_several_calls =
-            calls.iter().any(|&(other, call)| call.line != first.line || self.program.nodes[other].path != path);
-        let mut found = Vec::new();
+        let has_several_calls = calls
+            .iter()
+            .any(|&(other_caller, call)| call.line != first.line || self.program.nodes[other_caller].path != path);
+        let mut facts = Vec::new();
         for (dummy, extents) in &first.arrays {
             for (dimension, sum) in extents.iter().enumerate() {
                 let Some(extent) = sum.as_ref().and_then(|sum| self.in_callee(caller, first, sum)) else { continue };
-                let agrees = |&(caller, call): &(usize, &ActualSizes)| {
+                let is_consistent = |&(caller, call): &(usize, &ActualSizes)| {
                     // An optional argument that is absent has no extents.
                     let Some((_, extents)) = call.arrays.iter().find(|(name, _)| name == dummy) else { return true };
-                    let own = extents.get(dimension).and_then(|sum| self.resolved(caller, sum.as_ref()?));
-                    own.is_some() && own == self.in_caller(caller, call, &extent)
+                    let actual_extent = extents.get(dimension).and_then(|sum| self.resolved(caller, sum.as_ref()?));
+                    actual_extent.is_some() && actual_extent == self.in_caller(caller, call, &extent)
                 };
                 // A single call with its own array is as suspect as the callee. The preconditions of the callee are
                 // checked at that call, which shows both.
-                let is_passed_on = sum.iter().flat_map(SizeSum::atoms).any(|it| matches!(it, SizeOperand::Extent(..)));
+                let is_passed_on =
+                    sum.iter().flat_map(SizeSum::atoms).any(|operand| matches!(operand, SizeOperand::Extent(..)));
                 let is_evidence = has_several_calls || is_passed_on || uses_elements(&extent);
-                if is_evidence && calls.iter().all(agrees) {
+                if is_evidence && calls.iter().all(is_consistent) {
                     let origin = FactOrigin::new(path, &first.line);
-                    found.push(CallerFact { dummy: dummy.clone(), dimension: Some(dimension), extent, origin });
+                    facts.push(CallerFact { dummy: dummy.clone(), dimension: Some(dimension), extent, origin });
                 }
             }
         }
         // A constant argument may select the code for these extents, and so rule out the code for others.
-        if found.iter().any(|fact| fact.extent.as_constant().is_some()) {
+        if facts.iter().any(|fact| fact.extent.as_constant().is_some()) {
             for scalar @ (dummy, value) in first.scalars.iter().filter(|(_, value)| value.as_constant().is_some()) {
                 if calls.iter().all(|(_, call)| call.scalars.contains(scalar)) {
                     let origin = FactOrigin::new(path, &first.line);
-                    found.push(CallerFact { dummy: dummy.clone(), dimension: None, extent: value.clone(), origin });
+                    facts.push(CallerFact { dummy: dummy.clone(), dimension: None, extent: value.clone(), origin });
                 }
             }
         }
-        found
+        facts
     }
 
     /// Replaces the array extents in a caller's size expression with their known values. Returns `None` if an extent is
@@ -92,8 +95,7 @@ impl CallerSolver<'_, '_> {
             SizeOperand::Variable(_) | SizeOperand::Local(..) => Some(SizeSum::atom(operand.clone())),
             SizeOperand::Sibling(_) => None,
         })?;
-        let is_fixed =
-            |it: &SizeOperand| !matches!(it, SizeOperand::Variable(it) if !self.effects.is_fixed_in(it, name));
+        let is_fixed = |operand: &SizeOperand| !matches!(operand, SizeOperand::Variable(variable) if !self.effects.is_fixed_in(variable, name));
         let is_valid = sum.atoms().all(is_fixed);
         is_valid.then_some(sum)
     }
@@ -102,9 +104,9 @@ impl CallerSolver<'_, '_> {
         match array {
             SizeOperand::Variable(name) => self.facts.extent(name, dimension),
             SizeOperand::Local(dummy, _) => {
-                let known = self.facts.caller_facts(self.program.graph.name(caller));
+                let caller_facts = self.facts.caller_facts(self.program.graph.name(caller));
                 let extent =
-                    &known.iter().find(|fact| fact.dummy == *dummy && fact.dimension == Some(dimension))?.extent;
+                    &caller_facts.iter().find(|fact| fact.dummy == *dummy && fact.dimension == Some(dimension))?.extent;
                 let changes = |operand: &SizeOperand| {
                     let SizeOperand::Local(name, _) = operand else { return false };
                     !self.effects.dummies.keeps_dummy(caller, name)

@@ -151,7 +151,10 @@ impl DefinitionCollector<'_, '_> {
             let Some(table) = resolved.derived_type(type_).filter(|table| table.module.is_some()) else { continue };
             if self.structures.insert((type_, change.clone())) {
                 self.untimed.define(DataSubject::Components(table.name.clone()), change.clone());
-                let stored = table.components.iter().filter(|it| !it.properties.pointer && !it.properties.allocatable);
+                let stored = table
+                    .components
+                    .iter()
+                    .filter(|component| !component.properties.pointer && !component.properties.allocatable);
                 pending.extend(stored.filter_map(|component| component.type_?.derived()).chain(table.parent));
             }
         }

@@ -20,7 +20,7 @@ pub(super) fn line_of(tree: &Tree, id: StatementId) -> DataLine {
 /// Returns the declarations of integer scalars and of ALLOCATABLE or POINTER arrays in the modules of a file.
 pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
     let (tree, resolved) = (scan.tree, scan.resolved);
-    let mut found: Vec<DataDeclaration> = Vec::new();
+    let mut declarations: Vec<DataDeclaration> = Vec::new();
     let mut initialised = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) else { continue };
@@ -49,13 +49,16 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
                 }
                 Some(Initializer::Pointer(_) | Initializer::Slashes(_)) => InitialData::Unknown,
             };
-            found.push(DataDeclaration { name, initial, is_private, line: line_of(tree, id) });
+            declarations.push(DataDeclaration { name, initial, is_private, line: line_of(tree, id) });
         }
     }
     for (name, initial) in initialised {
-        found.iter_mut().filter(|declared| declared.name == name).for_each(|declared| declared.initial = initial);
+        declarations
+            .iter_mut()
+            .filter(|declared| declared.name == name)
+            .for_each(|declared| declared.initial = initial);
     }
-    found
+    declarations
 }
 
 /// Returns the data name (such as `grid::nx`) of a module variable, unless the variable can change through an alias.
@@ -83,7 +86,8 @@ fn tracked_component(
     entity: &Entity,
 ) -> Option<String> {
     let is_integer = matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { base: IntrinsicType::Integer, .. });
-    let is_deferred = declaration.attributes.iter().any(|it| matches!(it, Attribute::Allocatable | Attribute::Pointer));
+    let is_deferred =
+        declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Allocatable | Attribute::Pointer));
     let header = *tree.constructs[type_].headers.first().filter(|_| is_integer || is_deferred)?;
     let StatementKind::DerivedType { name, attributes, parameters } = &tree.statements[header].kind else {
         return None;

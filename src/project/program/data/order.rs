@@ -64,12 +64,15 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     /// also releases the array (case 1 in the module comment).
     fn is_repaired(&self, node: usize, definition: &DataDefinition) -> bool {
         let position = &definition.position;
-        let mut own = self.definitions.iter().filter(|(other, _)| *other == node).map(|&(_, other)| other);
+        let mut own_definitions =
+            self.definitions.iter().filter(|(owner, _)| *owner == node).map(|&(_, own_definition)| own_definition);
         // A module variable is the support for every object, and a procedure repairs only one of them.
-        let is_related = |other: &DataDefinition| other.object == definition.object;
-        let releases: Vec<&DataDefinition> =
-            own.clone().filter(|other| other.change == DataChange::Release && is_related(other)).collect();
-        if !own.clone().any(|other| matches!(other.change, DataChange::Formula(_))) {
+        let is_related = |candidate: &DataDefinition| candidate.object == definition.object;
+        let releases: Vec<&DataDefinition> = own_definitions
+            .clone()
+            .filter(|candidate| candidate.change == DataChange::Release && is_related(candidate))
+            .collect();
+        if !own_definitions.clone().any(|candidate| matches!(candidate.change, DataChange::Formula(_))) {
             return releases.iter().any(|release| !release.position.excludes(position));
         }
         // While an array is being replaced, a callee would see the old array with the new size.
@@ -79,11 +82,11 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
             releases.iter().any(|release| is_between(release.position.index))
                 && calls.any(|call| is_between(call.position.index) && self.program.calls_any(node, call, &|_| true))
         };
-        own.any(|other| {
-            let DataChange::Formula(formula) = &other.change else { return false };
-            let is_before = position.index < formula.since.index && !calls_between(other.position.index);
-            is_related(other)
-                && other.position.accompanies(position)
+        own_definitions.any(|candidate| {
+            let DataChange::Formula(formula) = &candidate.change else { return false };
+            let is_before = position.index < formula.since.index && !calls_between(candidate.position.index);
+            is_related(candidate)
+                && candidate.position.accompanies(position)
                 && (is_before || formula.stores.contains(&position.index))
         })
     }
@@ -98,10 +101,10 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         let program = self.program;
         let (mut pending, mut visited) = (vec![(procedure, start, true)], FxHashSet::default());
         while let Some((node, position, is_start)) = pending.pop() {
-            let is_direct = self.formulas.iter().any(|((other, definition), formula)| {
+            let is_direct = self.formulas.iter().any(|((owner, definition), formula)| {
                 let is_store = is_start && formula.stores.contains(&position.index) && !position.may_precede(position);
                 let is_before = formula.since.may_precede(position) || definition.position.may_precede(position);
-                *other == node && is_before && !is_store
+                *owner == node && is_before && !is_store
             });
             let is_in_callee = program.nodes[node].data.calls.iter().any(|call| {
                 let is_before =
@@ -124,13 +127,19 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
         let program = self.program;
         let evaluating = self.always_evaluating.get_or_init(|| {
-            let certain = self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
-            program.callers_of(certain.map(|((node, _), _)| *node).collect(), &|call| call.position.is_unconditional())
+            let unconditional_formulas =
+                self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
+            program.callers_of(unconditional_formulas.map(|((node, _), _)| *node).collect(), &|call| {
+                call.position.is_unconditional()
+            })
         });
-        let follows = |later: &ControlPosition| position.index < later.index && later.accompanies(position);
+        let always_follows =
+            |successor: &ControlPosition| position.index < successor.index && successor.accompanies(position);
         let mut calls = program.nodes[node].data.calls.iter();
-        if self.formulas.iter().any(|((other, definition), _)| *other == node && follows(&definition.position))
-            || calls.any(|call| follows(&call.position) && program.calls_any(node, call, &|callee| evaluating[callee]))
+        if self.formulas.iter().any(|((owner, definition), _)| *owner == node && always_follows(&definition.position))
+            || calls.any(|call| {
+                always_follows(&call.position) && program.calls_any(node, call, &|callee| evaluating[callee])
+            })
         {
             return true;
         }

@@ -23,9 +23,9 @@ pub(super) struct ControlPosition {
 impl ControlPosition {
     /// Returns whether this statement may be executed before `other` in the same call of their procedure.
     pub(super) fn may_precede(&self, other: &ControlPosition) -> bool {
-        if let (Some(own), Some(others)) = (&self.repeated, &other.repeated)
-            && own.start < others.end
-            && others.start < own.end
+        if let (Some(own_range), Some(other_range)) = (&self.repeated, &other.repeated)
+            && own_range.start < other_range.end
+            && other_range.start < own_range.end
         {
             return true;
         }
@@ -99,7 +99,9 @@ impl<'t> ControlPositions<'t> {
                 | ConstructKind::SelectRank
                 | ConstructKind::SelectType => {
                     let next = construct.headers.partition_point(|&header| header < id);
-                    let Some(start) = next.checked_sub(1).map(|at| construct.headers[at].raw()) else { continue };
+                    let Some(start) = next.checked_sub(1).map(|branch| construct.headers[branch].raw()) else {
+                        continue;
+                    };
                     position.block.get_or_insert(start..construct.headers.get(next).map_or(end, |header| header.raw()));
                     if start > first {
                         // The first header is executed on the way to every branch.

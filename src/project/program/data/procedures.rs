@@ -50,10 +50,10 @@ impl<'f> DataProcedures<'f> {
         self.graph.targets(caller, call.callee).procedures.iter().any(|&callee| is_wanted(callee))
     }
 
-    /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_followed` accepts.
-    pub(super) fn callers_of(&self, procedures: Vec<usize>, is_followed: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
+    /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_relevant` accepts.
+    pub(super) fn callers_of(&self, procedures: Vec<usize>, is_relevant: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
         self.graph.closure(procedures, &|node, pending| {
-            let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_followed(call));
+            let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_relevant(call));
             pending.extend(calls.map(|(caller, _)| caller));
         })
     }

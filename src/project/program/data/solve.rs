@@ -22,10 +22,10 @@ pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> D
     let procedures = DataProcedures::new(&effects.graph, files);
     let program = DataProgram::new(files, &procedures, effects);
     let mut facts = DataFacts::default();
-    let mains = || procedures.nodes.iter().enumerate().filter(|(_, node)| node.data.is_main);
+    let main_programs = || procedures.nodes.iter().enumerate().filter(|(_, node)| node.data.is_main);
     let has_main = files.iter().any(|(_, file)| file.has_main_program);
     let is_complete = files.iter().all(|(_, file)| !file.is_incomplete);
-    let is_closed = has_main && is_complete && mains().all(|(index, _)| !effects.leaves_project(index));
+    let is_closed = has_main && is_complete && main_programs().all(|(index, _)| !effects.leaves_project(index));
     for (&name, data) in &program.data {
         let is_private = data.declarations.iter().all(|(_, declaration)| declaration.is_private);
         // A program outside the project may set a public variable, above all one that the project never sets.
@@ -56,7 +56,8 @@ impl DataHistory<'_> {
     /// Returns whether the project initialises or assigns this integer scalar. Otherwise other code must set it, at an
     /// unknown time.
     fn is_set_in_project(&self) -> bool {
-        let is_initialised = self.declarations.iter().all(|(_, it)| it.initial != InitialData::Undefined);
+        let is_initialised =
+            self.declarations.iter().all(|(_, declaration)| declaration.initial != InitialData::Undefined);
         !self.is_constructed && (is_initialised || !self.of_value.is_empty())
     }
 }
@@ -70,7 +71,7 @@ struct DataProgram<'g, 'f> {
 impl<'g, 'f> DataProgram<'g, 'f> {
     fn new(files: &[(&'f Path, &'f FileData)], procedures: &'g DataProcedures<'f>, effects: &ProgramEffects) -> Self {
         let (graph, dummies) = (procedures.graph, &effects.dummies);
-        let called = graph.called_names();
+        let called_names = graph.called_names();
         let mut data: FxHashMap<&str, DataHistory<'_>> = FxHashMap::default();
         let mut by_last_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         let mut by_type: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
@@ -82,7 +83,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 by_last_name.entry(last_name(name)).or_default().push(name);
                 if let Some(type_) = type_name(name) {
                     by_type.entry(type_).or_default().push(name);
-                    history.is_constructed = called.contains(type_);
+                    history.is_constructed = called_names.contains(type_);
                 }
             }
         }
@@ -90,12 +91,16 @@ impl<'g, 'f> DataProgram<'g, 'f> {
             for definition in &procedure.data.definitions {
                 let names: Vec<&str> = match &definition.subject {
                     DataSubject::Exact(name) => vec![name],
-                    DataSubject::LastName(name) => {
-                        graph.meanings(name).iter().filter_map(|it| by_last_name.get(it)).flatten().copied().collect()
-                    }
+                    DataSubject::LastName(name) => graph
+                        .meanings(name)
+                        .iter()
+                        .filter_map(|meaning| by_last_name.get(meaning))
+                        .flatten()
+                        .copied()
+                        .collect(),
                     DataSubject::Components(type_) => by_type.get(type_.as_str()).cloned().unwrap_or_default(),
                 };
-                let (of_value, of_bounds) = match &definition.change {
+                let (changes_value, changes_bounds) = match &definition.change {
                     _ if names.is_empty() => continue,
                     DataChange::Passed(argument) if matches!(definition.subject, DataSubject::Components(_)) => {
                         (dummies.may_overwrite(LinkedArgument::new(graph, node, argument)), false)
@@ -111,8 +116,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 };
                 for name in names {
                     let Some(history) = data.get_mut(name) else { continue };
-                    history.of_value.extend(of_value.then_some((node, definition)));
-                    history.of_bounds.extend(of_bounds.then_some((node, definition)));
+                    history.of_value.extend(changes_value.then_some((node, definition)));
+                    history.of_bounds.extend(changes_bounds.then_some((node, definition)));
                 }
             }
         }
@@ -155,7 +160,9 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         data: &DataHistory<'f>,
         definitions: &[PlacedDefinition<'f>],
     ) -> Option<(Vec<Option<SizeSum>>, FactOrigin)> {
-        if data.is_constructed || data.declarations.iter().any(|(_, it)| it.initial != InitialData::Undefined) {
+        if data.is_constructed
+            || data.declarations.iter().any(|(_, declaration)| declaration.initial != InitialData::Undefined)
+        {
             return None;
         }
         let (formulas, origin) = self.formulas(definitions)?;
@@ -163,16 +170,19 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         let mut checked: FxHashMap<&str, bool> = FxHashMap::default();
         let mut sums = Vec::new();
         for (index, sum) in formulas[0].sums.iter().enumerate() {
-            let is_agreed = formulas.iter().all(|other| other.sums.get(index) == Some(sum));
-            let lasts = is_agreed
+            let is_agreed = formulas.iter().all(|formula| formula.sums.get(index) == Some(sum));
+            let is_stable = is_agreed
                 && sum.iter().flat_map(SizeSum::atoms).all(|operand| {
                     let (SizeOperand::Variable(support) | SizeOperand::Sibling(support)) = operand else {
                         return false;
                     };
                     *checked.entry(support).or_insert_with(|| {
-                        let history =
-                            self.data.get(support.as_str()).filter(|it| it.is_set_in_project() && support != name);
-                        let harmful = history.map(|history| history.of_value.iter().find(|&&it| !sites.survive(it)));
+                        let history = self
+                            .data
+                            .get(support.as_str())
+                            .filter(|history| history.is_set_in_project() && support != name);
+                        let harmful = history
+                            .map(|history| history.of_value.iter().find(|&&definition| !sites.survive(definition)));
                         if let Some(Some((node, definition))) = harmful {
                             let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
                             tracing::debug!(
@@ -186,7 +196,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                         matches!(harmful, Some(None))
                     })
                 });
-            sums.push(sum.clone().filter(|_| lasts));
+            sums.push(sum.clone().filter(|_| is_stable));
         }
         Some((sums, origin))
     }
@@ -222,10 +232,10 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 values.push(formula.sums.first()?.as_ref()?.as_constant()?);
             }
         }
-        let (least, most) = (*values.iter().min()?, *values.iter().max()?);
-        let is_initial = least == most && data.of_value.is_empty();
+        let (minimum, maximum) = (*values.iter().min()?, *values.iter().max()?);
+        let is_initial = minimum == maximum && data.of_value.is_empty();
         Some(DataFact {
-            kind: if is_initial { DataFactKind::Initial(least) } else { DataFactKind::Range(least, most) },
+            kind: if is_initial { DataFactKind::Initial(minimum) } else { DataFactKind::Range(minimum, maximum) },
             origin,
         })
     }
@@ -256,9 +266,9 @@ impl<'g, 'f> DataProgram<'g, 'f> {
 /// Returns whether the facts show that an array has the given extents.
 fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> bool {
     let is_extent = |dimension: usize, extent: &SizeSum| {
-        if let Some((SizeOperand::Extent(other, at), 1)) = extent.single_term()
-            && matches!(&**other, SizeOperand::Variable(name) | SizeOperand::Sibling(name) if name == array)
-            && (*at, extent.constant_term()) == (dimension, 0)
+        if let Some((SizeOperand::Extent(operand_array, operand_dimension), 1)) = extent.single_term()
+            && matches!(&**operand_array, SizeOperand::Variable(name) | SizeOperand::Sibling(name) if name == array)
+            && (*operand_dimension, extent.constant_term()) == (dimension, 0)
         {
             return Some(true);
         }
@@ -266,7 +276,9 @@ fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> b
         Some(expanded(facts, &surplus, MAX_RELATIONS)?.as_constant() == Some(0))
     };
     let mut dimensions = extents.iter().enumerate();
-    !extents.is_empty() && dimensions.all(|(at, extent)| extent.as_ref().and_then(|it| is_extent(at, it)) == Some(true))
+    !extents.is_empty()
+        && dimensions
+            .all(|(dimension, extent)| extent.as_ref().and_then(|extent| is_extent(dimension, extent)) == Some(true))
 }
 
 /// Replaces the extents and sizes in a sum with their known values, recursively up to `depth` levels.
@@ -278,7 +290,9 @@ fn expanded(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
             return None;
         };
         match (operand, facts.fact(name).map(|fact| &fact.kind)) {
-            (SizeOperand::Extent(_, at), _) => expanded(facts, &facts.extent(name, *at)?, depth.checked_sub(1)?),
+            (SizeOperand::Extent(_, dimension), _) => {
+                expanded(facts, &facts.extent(name, *dimension)?, depth.checked_sub(1)?)
+            }
             (_, Some(DataFactKind::Relation(sum))) => expanded(facts, sum, depth.checked_sub(1)?),
             _ => Some(SizeSum::atom(operand.clone())),
         }

@@ -177,7 +177,8 @@ impl<'t> SumEvaluator<'t> {
         let mut context = SumContext { object: &object, since: id, depth: 0 };
         let (mut sums, mut stores) = (Vec::new(), Vec::new());
         for expression in expressions {
-            let sum = expression.map_or(Some(SizeSum::constant(1)), |it| self.evaluate(id, it, &mut context));
+            let sum =
+                expression.map_or(Some(SizeSum::constant(1)), |expression| self.evaluate(id, expression, &mut context));
             sums.push(sum.and_then(|sum| {
                 replace_operands(&sum, &mut |operand| {
                     let SizeOperand::Local(..) = operand else { return Some(SizeSum::atom(operand.clone())) };
@@ -187,9 +188,9 @@ impl<'t> SumEvaluator<'t> {
                 })
             }));
         }
-        let since = stores.iter().copied().fold(context.since, Ord::min);
+        let earliest_statement = stores.iter().copied().fold(context.since, Ord::min);
         let stores = stores.iter().map(|store| store.raw()).collect();
-        DataFormula { sums, since: self.positions.position(since), stores, line: line_of(self.tree, id) }
+        DataFormula { sums, since: self.positions.position(earliest_statement), stores, line: line_of(self.tree, id) }
     }
 
     /// Rewrites a local variable as a size in which the same procedure stores it: `n` becomes `f%n` after `f%n = n`.
@@ -222,13 +223,13 @@ impl<'t> SumEvaluator<'t> {
 /// Returns whether an expression may mention the local variable `local`. The test is much cheaper than an evaluation.
 fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
     let SizeOperand::Local(text, _) = local else { return false };
-    let mut found = false;
+    let mut is_mentioned = false;
     walk_subexpressions(expression, &mut |inner| {
         if let ExpressionKind::Reference(reference) = &inner.kind {
-            found |= reference.parts.last().is_some_and(|part| text.ends_with(tree.names.text(part.name.name)));
+            is_mentioned |= reference.parts.last().is_some_and(|part| text.ends_with(tree.names.text(part.name.name)));
         }
     });
-    found
+    is_mentioned
 }
 
 /// Returns the lower and the upper bound of each dimension in ALLOCATE. `None` is an omitted lower bound.

@@ -48,19 +48,22 @@ pub(crate) struct DummyEffects {
 
 impl DummyEffects {
     /// Computes which dummy arguments each procedure may change, by propagating changes from callees to their callers.
-    pub(super) fn solve(graph: &CallGraph, own: &[&OwnEffects]) -> Self {
+    pub(super) fn solve(graph: &CallGraph, own_effects: &[&OwnEffects]) -> Self {
         let without_passed =
             |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed: Vec::new(), ..*dummy };
-        let procedures = own.iter().enumerate().map(|(node, own)| {
-            (graph.name(node).to_owned(), own.dummies.as_ref().map(|all| all.iter().map(without_passed).collect()))
+        let procedures = own_effects.iter().enumerate().map(|(node, procedure_effects)| {
+            (
+                graph.name(node).to_owned(),
+                procedure_effects.dummies.as_ref().map(|dummies| dummies.iter().map(without_passed).collect()),
+            )
         });
         let mut effects = DummyEffects { procedures: procedures.collect() };
         // Callees are taken first, so only the procedures of a cycle need more than one visit.
         let mut pending: Vec<usize> = graph.components().iter().rev().flatten().copied().collect();
-        let mut is_pending = vec![true; own.len()];
+        let mut is_pending = vec![true; own_effects.len()];
         while let Some(node) = pending.pop() {
             is_pending[node] = false;
-            if effects.add_changes_by_callees(graph, node, own[node]) {
+            if effects.add_changes_by_callees(graph, node, own_effects[node]) {
                 pending.extend(graph.callers(node).filter(|&caller| !std::mem::replace(&mut is_pending[caller], true)));
             }
         }
@@ -68,10 +71,11 @@ impl DummyEffects {
     }
 
     /// Marks the dummy arguments of a procedure that its callees change. Returns whether any was newly marked.
-    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own: &OwnEffects) -> bool {
+    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own_effects: &OwnEffects) -> bool {
         let mut has_grown = false;
-        for (index, dummy) in own.dummies.iter().flatten().enumerate() {
-            let is_changed = |it| self.may_change(LinkedArgument::new(graph, node, it), !dummy.has_other_type);
+        for (index, dummy) in own_effects.dummies.iter().flatten().enumerate() {
+            let is_changed =
+                |argument| self.may_change(LinkedArgument::new(graph, node, argument), !dummy.has_other_type);
             if dummy.passed.iter().any(is_changed)
                 && let Some(dummies) = &mut self.procedures[node].1
             {
@@ -84,9 +88,9 @@ impl DummyEffects {
     /// Returns a hash of the effects of a procedure on its dummy arguments.
     pub(super) fn digest(&self, procedure: usize) -> u128 {
         let dummies = self.procedures[procedure].1.as_ref().map(|dummies| {
-            Vec::from_iter(
-                dummies.iter().map(|it| (&it.name, [it.is_optional, it.has_other_type, it.is_changed, it.is_reshaped])),
-            )
+            Vec::from_iter(dummies.iter().map(|dummy| {
+                (&dummy.name, [dummy.is_optional, dummy.has_other_type, dummy.is_changed, dummy.is_reshaped])
+            }))
         });
         digest(&dummies)
     }
@@ -144,7 +148,7 @@ impl DummyEffects {
             }
             dummies.iter().enumerate().any(|(index, dummy)| {
                 let is_associated =
-                    keyword.map_or((position..=position + objects).contains(&index), |it| it == dummy.name);
+                    keyword.map_or((position..=position + objects).contains(&index), |keyword| keyword == dummy.name);
                 is_associated && test(procedure, dummy)
             })
         })

@@ -75,14 +75,16 @@ pub(super) struct DummyEffect {
 impl FileEffects {
     /// Lists the module variables of a file, and the effects of its procedures.
     pub(crate) fn collect(scan: &FileScan<'_>) -> Self {
-        let own = |&unit: &UnitId| OwnEffects { dummies: dummies(scan, unit), changes: Vec::new() };
-        let mut procedures: Vec<OwnEffects> = scan.units.iter().map(own).chain([OwnEffects::default()]).collect();
+        let initial_effects = |&unit: &UnitId| OwnEffects { dummies: dummies(scan, unit), changes: Vec::new() };
+        let mut procedures: Vec<OwnEffects> =
+            scan.units.iter().map(initial_effects).chain([OwnEffects::default()]).collect();
         let untimed = scan.units.len();
         let mut unresolved: Vec<UnresolvedWrite> = Vec::new();
-        let mut listed = FxHashSet::default();
+        let mut seen_changes = FxHashSet::default();
         for write in &scan.text.writes {
             let (statement, reference) = scan.selector(write.statement, &write.reference);
-            let Some(symbol) = scan.symbol(statement, reference).filter(|&it| is_declared(scan.resolved.symbol(it)))
+            let Some(symbol) =
+                scan.symbol(statement, reference).filter(|&symbol| is_declared(scan.resolved.symbol(symbol)))
             else {
                 unresolved.extend(UnresolvedWrite::new(scan.tree, reference, &write.kind));
                 continue;
@@ -90,17 +92,17 @@ impl FileEffects {
             let variable = scan.resolved.symbol(symbol);
             let is_timed = !matches!(write.kind, WriteKind::Aliased);
             let procedure = scan.procedure_of(write.statement).filter(|_| is_timed).unwrap_or(untimed);
-            let passed = followed_argument(variable, write);
+            let argument = followed_argument(variable, write);
             if variable.use_associated
                 && !is_structure(variable)
-                && listed.insert((procedure, symbol, passed))
+                && seen_changes.insert((procedure, symbol, argument))
                 && let Some(variable) = variable_name(scan.tree, scan.resolved, symbol)
             {
-                procedures[procedure].changes.push(VariableChange { variable, passed: passed.cloned() });
+                procedures[procedure].changes.push(VariableChange { variable, passed: argument.cloned() });
             }
         }
-        let mut listed = FxHashSet::default();
-        let unresolved = scan.text.hidden.writes.iter().chain(&unresolved).filter(|&write| listed.insert(write));
+        let mut seen_writes = FxHashSet::default();
+        let unresolved = scan.text.hidden.writes.iter().chain(&unresolved).filter(|&write| seen_writes.insert(write));
         procedures[untimed].changes.extend(unresolved.filter_map(unresolved_change));
         FileEffects { variables: module_variables(scan), procedures }
     }
@@ -113,8 +115,8 @@ fn is_declared(variable: &Symbol) -> bool {
 /// Converts a write to an unresolved name into a change of every module variable with that name. Returns `None` for a
 /// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
-    let passed = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
-    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed })
+    let argument = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
+    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed: argument })
 }
 
 /// If a write passes a variable to a procedure, returns that argument, so that the callee's effects can decide whether
@@ -146,17 +148,19 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
     let mut dummy = DummyEffect {
         name: scan.tree.names.text(variable.name).to_owned(),
         is_optional: variable.is_optional,
-        has_other_type: variable
-            .type_
-            .is_some_and(|it| !it.is_integer() && it.base != BaseType::Unlimited && it.base != BaseType::Unknown),
+        has_other_type: variable.type_.is_some_and(|variable_type| {
+            !variable_type.is_integer()
+                && variable_type.base != BaseType::Unlimited
+                && variable_type.base != BaseType::Unknown
+        }),
         is_reshaped: (variable.is_allocatable || variable.is_pointer) && variable.intent != Some(Intent::In),
         ..DummyEffect::default()
     };
     if variable.is_value || variable.intent == Some(Intent::In) && !variable.is_pointer {
         return dummy;
     }
-    let is_followed = variable.intent != Some(Intent::Out) && !is_structure(variable);
-    let Some(writes) = scan.writes_of(symbol).filter(|_| is_followed) else {
+    let is_tracked = variable.intent != Some(Intent::Out) && !is_structure(variable);
+    let Some(writes) = scan.writes_of(symbol).filter(|_| is_tracked) else {
         return DummyEffect { is_changed: true, ..dummy };
     };
     for write in writes {
@@ -173,7 +177,7 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
     let (tree, resolved) = (scan.tree, scan.resolved);
     // A missing include file can change even the private variables of its own file.
     let is_incomplete = scan.is_incomplete();
-    let mut found = Vec::new();
+    let mut variables = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
         let is_component = matches!(resolved.scope_kind(resolved.scope_of(id)), ScopeKind::Type(_));
@@ -192,10 +196,14 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
             } else {
                 VariableExposure::Public
             };
-            found.push(ModuleVariable { name, exposure, is_integer: variable.type_.is_some_and(|it| it.is_integer()) });
+            variables.push(ModuleVariable {
+                name,
+                exposure,
+                is_integer: variable.type_.is_some_and(|variable_type| variable_type.is_integer()),
+            });
         }
     }
-    found
+    variables
 }
 
 fn has_aliases(variable: &Symbol) -> bool {

@@ -46,15 +46,16 @@ pub struct ProgramEffects {
 impl ProgramEffects {
     /// Combines the effects of all files, which must be in the same order as in the graph.
     pub(in crate::program) fn solve(graph: CallGraph, files: &[&FileEffects]) -> Self {
-        let own: Vec<&OwnEffects> = files.iter().flat_map(|file| &file.procedures).collect();
-        let dummies = DummyEffects::solve(&graph, &own);
-        let mut effects = ProgramEffects { graph, dummies, component_of: vec![0; own.len()], ..Self::default() };
+        let own_effects: Vec<&OwnEffects> = files.iter().flat_map(|file| &file.procedures).collect();
+        let dummies = DummyEffects::solve(&graph, &own_effects);
+        let mut effects =
+            ProgramEffects { graph, dummies, component_of: vec![0; own_effects.len()], ..Self::default() };
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for declared in files.iter().flat_map(|file| &file.variables) {
             let (index, exposure, is_integer) = (effects.variables.len(), declared.exposure, declared.is_integer);
             let variable = effects.variables.entry(declared.name.clone()).or_insert_with_key(|name| {
                 by_name
-                    .entry(&declared.name[name.rfind(':').map_or(0, |at| at + 1)..])
+                    .entry(&declared.name[name.rfind(':').map_or(0, |position| position + 1)..])
                     .or_default()
                     .push(&declared.name);
                 FollowedVariable { index, exposure, is_integer }
@@ -66,10 +67,12 @@ impl ProgramEffects {
             members.iter().for_each(|&node| effects.component_of[node] = index);
             let mut changes = ComponentChanges::default();
             for &node in members {
-                effects.add_own_changes(node, own[node], &by_name, &mut changes);
+                effects.add_own_changes(node, own_effects[node], &by_name, &mut changes);
                 // The component itself is not in the list yet.
-                for callee in
-                    effects.graph.callees(node).filter_map(|it| effects.components.get(effects.component_of[it]))
+                for callee in effects
+                    .graph
+                    .callees(node)
+                    .filter_map(|callee| effects.components.get(effects.component_of[callee]))
                 {
                     changes.variables.union_with(&callee.variables);
                     changes.leaves_project |= callee.leaves_project;
@@ -88,13 +91,13 @@ impl ProgramEffects {
     fn add_own_changes(
         &self,
         node: usize,
-        own: &OwnEffects,
+        own_effects: &OwnEffects,
         by_name: &FxHashMap<&str, Vec<&str>>,
         changes: &mut ComponentChanges,
     ) {
         changes.leaves_project |= self.graph.leaves_project(node);
-        for change in &own.changes {
-            let argument = change.passed.as_ref().map(|passed| LinkedArgument::new(&self.graph, node, passed));
+        for change in &own_effects.changes {
+            let argument = change.passed.as_ref().map(|argument| LinkedArgument::new(&self.graph, node, argument));
             let names = self.graph.meanings(&change.variable).into_iter();
             let candidates = names.filter_map(|name| by_name.get(name)).flatten().copied();
             for variable in candidates.chain([change.variable.as_str()]).filter_map(|name| self.variables.get(name)) {

@@ -60,7 +60,7 @@ impl DeclaredAliases {
             None => self.implicit.push(text(target)),
         };
         let name_of = |spec: &GenericSpec| if let GenericSpec::Name(name) = spec { Some(name.name) } else { None };
-        let generic_around = |id: StatementId| {
+        let enclosing_generic = |id: StatementId| {
             let header = *tree.constructs[tree.construct_of[id]?].headers.first()?;
             let StatementKind::Interface { generic, .. } = &tree.statements[header].kind else { return None };
             generic.as_ref()
@@ -77,26 +77,28 @@ impl DeclaredAliases {
                     }
                 }
                 StatementKind::ModuleProcedure { names, .. } => {
-                    if let Some(generic) = generic_around(id) {
+                    if let Some(generic) = enclosing_generic(id) {
                         names.iter().for_each(|specific| add(name_of(generic), specific.name));
                     }
                 }
                 StatementKind::TypeBoundProcedure { bindings, .. } => {
-                    bindings.iter().for_each(|it| add(Some(it.name.name), it.target.unwrap_or(it.name).name));
+                    bindings
+                        .iter()
+                        .for_each(|binding| add(Some(binding.name.name), binding.target.unwrap_or(binding.name).name));
                 }
                 StatementKind::Generic { spec, targets, .. } => {
-                    targets.iter().for_each(|it| add(name_of(spec), it.name))
+                    targets.iter().for_each(|target| add(name_of(spec), target.name))
                 }
                 StatementKind::Final(names) => names.iter().for_each(|procedure| add(None, procedure.name)),
                 _ => {}
             }
         }
         for (unit, body) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::InterfaceBody) {
-            let is_around = |block: &&Construct| {
-                Some(block.unit) == body.parent && block.headers.first().is_some_and(|&it| it < body.first)
+            let is_opened_before = |block: &&Construct| {
+                Some(block.unit) == body.parent && block.headers.first().is_some_and(|&header| header < body.first)
             };
-            let block = tree.constructs.iter().filter(is_around).rfind(|block| body.last <= block.last);
-            let generic = block.and_then(|block| generic_around(*block.headers.first()?));
+            let block = tree.constructs.iter().filter(is_opened_before).rfind(|block| body.last <= block.last);
+            let generic = block.and_then(|block| enclosing_generic(*block.headers.first()?));
             if let (Some(generic), Some(specific)) = (generic, tree.unit_name(unit)) {
                 add(name_of(generic), specific);
             }

@@ -84,7 +84,7 @@ impl<'t> FileScan<'t> {
             hidden_names: text.hidden.writes.iter().filter(is_change).map(|write| write.name.as_str()).collect(),
         };
         for write in &text.writes {
-            if let Some(symbol) = scan.written_symbol(write).filter(|&it| !resolved.symbol(it).use_associated) {
+            if let Some(symbol) = scan.written_symbol(write).filter(|&symbol| !resolved.symbol(symbol).use_associated) {
                 scan.local_writes.entry(symbol).or_default().push(write);
             }
         }
@@ -106,7 +106,7 @@ impl<'t> FileScan<'t> {
     /// declaration statement.
     pub(crate) fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
         let kind = &self.tree.statements[declaration].kind;
-        matches!(kind, StatementKind::TypeDeclaration(it) if it.attributes.contains(&Attribute::Protected))
+        matches!(kind, StatementKind::TypeDeclaration(type_declaration) if type_declaration.attributes.contains(&Attribute::Protected))
             || self.is_private(module, variable)
     }
 

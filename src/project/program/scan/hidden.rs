@@ -35,13 +35,13 @@ impl UnresolvedWrite {
     /// Describes a write only by the names in its designator, without resolving them.
     pub(crate) fn new(tree: &Tree, reference: &Reference, kind: &WriteKind<'_>) -> Option<Self> {
         let last = reference.parts.last()?;
-        let is_whole = last.lists.is_empty();
+        let is_whole_variable = last.lists.is_empty();
         let change = match kind {
             WriteKind::Allocated(_) | WriteKind::Reshaped => UnresolvedChange::Any,
             WriteKind::Released => UnresolvedChange::Released,
-            WriteKind::Passed(argument, _) if is_whole => UnresolvedChange::Passed(argument.clone()),
+            WriteKind::Passed(argument, _) if is_whole_variable => UnresolvedChange::Passed(argument.clone()),
             WriteKind::Passed(..) => UnresolvedChange::PartPassed,
-            WriteKind::Assigned(value) if is_whole && !matches!(value.kind, ExpressionKind::Literal(_)) => {
+            WriteKind::Assigned(value) if is_whole_variable && !matches!(value.kind, ExpressionKind::Literal(_)) => {
                 UnresolvedChange::Any
             }
             WriteKind::Assigned(_) | WriteKind::Defined | WriteKind::Aliased => UnresolvedChange::Value,
@@ -62,33 +62,38 @@ pub(crate) struct HiddenAccesses {
 }
 
 impl HiddenAccesses {
-    /// Scans the inactive text of a file and the unparsed statements of its tree. `called` lists further procedures
+    /// Scans the inactive text of a file and the unparsed statements of its tree. `callee_names` lists further procedures
     /// that are called at an unknown time.
-    pub(super) fn new(tree: &Tree, inactive: Option<&Tree>, mut called: Vec<String>, table: &mut CalleeTable) -> Self {
+    pub(super) fn new(
+        tree: &Tree,
+        inactive: Option<&Tree>,
+        mut callee_names: Vec<String>,
+        table: &mut CalleeTable,
+    ) -> Self {
         let mut hidden = HiddenAccesses::default();
         if let Some(inactive) = inactive {
             let FileWrites { writes, mentions, .. } = FileWrites::new(inactive, None, table, &|_| true);
-            hidden
-                .writes
-                .extend(writes.iter().filter_map(|it| UnresolvedWrite::new(inactive, &it.reference, &it.kind)));
+            hidden.writes.extend(
+                writes.iter().filter_map(|write| UnresolvedWrite::new(inactive, &write.reference, &write.kind)),
+            );
             hidden.callees.extend(mentions.iter().map(|mention| mention.callee));
-            hidden.add_unparsed(inactive, &mut called);
+            hidden.add_unparsed(inactive, &mut callee_names);
         }
-        hidden.add_unparsed(tree, &mut called);
-        hidden.callees.extend(called.iter().map(|name| table.intern(CalleeName::unresolved(name))));
-        let mut listed = FxHashSet::default();
-        hidden.writes.retain(|write| !listed.contains(write) && listed.insert(write.clone()));
+        hidden.add_unparsed(tree, &mut callee_names);
+        hidden.callees.extend(callee_names.iter().map(|name| table.intern(CalleeName::unresolved(name))));
+        let mut seen_writes = FxHashSet::default();
+        hidden.writes.retain(|write| !seen_writes.contains(write) && seen_writes.insert(write.clone()));
         hidden
     }
 
     /// Treats every word of an unparsed statement both as a variable that may change and as a procedure that may be
     /// called.
-    fn add_unparsed(&mut self, tree: &Tree, called: &mut Vec<String>) {
+    fn add_unparsed(&mut self, tree: &Tree, callee_names: &mut Vec<String>) {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Entry { .. } = statement.kind
                 && let Some(name) = tree.unit_of[id].and_then(|unit| tree.unit_name(unit))
             {
-                called.push(tree.names.text(name).to_owned());
+                callee_names.push(tree.names.text(name).to_owned());
             }
             let kind = statement.kind.executed();
             if !tree.hides(id) && !matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
@@ -99,7 +104,7 @@ impl HiddenAccesses {
                 let word = String::from_utf8_lossy(word).into_owned();
                 let names = [format!("%{word}"), word.clone()];
                 self.writes.extend(names.map(|name| UnresolvedWrite { name, change: UnresolvedChange::Any }));
-                called.push(word);
+                callee_names.push(word);
             }
         }
     }

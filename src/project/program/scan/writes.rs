@@ -65,21 +65,23 @@ impl<'s, 't> FileWrites<'s, 't> {
         callees: &'s mut CalleeTable,
         is_hidden: &dyn Fn(&str) -> bool,
     ) -> Self {
-        let mut found = FileWrites { tree, calls, callees, writes: Vec::new(), mentions: Vec::new() };
+        let mut collector = FileWrites { tree, calls, callees, writes: Vec::new(), mentions: Vec::new() };
         for (id, statement) in tree.statements.iter_enumerated() {
             let kind = statement.kind.executed();
             walk_references(&tree.names, &statement.kind, &mut |reference, access| {
-                found.reference(id, kind, reference, access);
+                collector.reference(id, kind, reference, access);
             });
             match kind {
-                StatementKind::PointerAssignment { value, .. } => found.write_expression(id, value, WriteKind::Aliased),
-                StatementKind::Assign(_, variable) => found.write_name(id, *variable, WriteKind::Defined),
+                StatementKind::PointerAssignment { value, .. } => {
+                    collector.write_expression(id, value, WriteKind::Aliased)
+                }
+                StatementKind::Assign(_, variable) => collector.write_name(id, *variable, WriteKind::Defined),
                 StatementKind::InputOutput(_) => walk_expressions(&tree.names, kind, &mut |item| {
                     if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                        found.write_name(id, implied.variable, WriteKind::Defined);
+                        collector.write_name(id, implied.variable, WriteKind::Defined);
                     }
                 }),
-                declarative!() => found.declaration(id, kind, is_hidden),
+                declarative!() => collector.declaration(id, kind, is_hidden),
                 // These change only the references that have been visited.
                 StatementKind::Assignment { .. }
                 | StatementKind::Call { .. }
@@ -102,7 +104,7 @@ impl<'s, 't> FileWrites<'s, 't> {
                 | construct_part!() => {}
             }
         }
-        found
+        collector
     }
 
     /// Records the variables that may change because they appear in a NAMELIST or DATA statement.
@@ -110,8 +112,8 @@ impl<'s, 't> FileWrites<'s, 't> {
         if let StatementKind::Namelist(groups) = kind {
             groups.iter().for_each(|group| self.namelist(id, group, is_hidden));
         } else if let StatementKind::Data(sets) = kind {
-            let others = sets.iter().filter(|set| data_values(set).is_empty()).flat_map(|set| &set.objects);
-            others.for_each(|object| self.write_expression(id, object, WriteKind::Aliased));
+            let untracked_objects = sets.iter().filter(|set| data_values(set).is_empty()).flat_map(|set| &set.objects);
+            untracked_objects.for_each(|object| self.write_expression(id, object, WriteKind::Aliased));
         }
     }
 
@@ -204,7 +206,8 @@ impl<'s, 't> FileWrites<'s, 't> {
         if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::DerivedType)) {
             return;
         }
-        let interface: Option<&ProcedureInterface> = symbol.and_then(|symbol| symbol.kind.interface()).map(|it| &**it);
+        let interface: Option<&ProcedureInterface> =
+            symbol.and_then(|symbol| symbol.kind.interface()).map(|interface| &**interface);
         // Only an explicit interface can have ALLOCATABLE or POINTER dummy arguments (Fortran 2023, 15.4.2.2).
         let is_implicit = symbol.is_some_and(|symbol| {
             let is_external = !matches!(symbol.kind, SymbolKind::Generic { .. } | SymbolKind::Unknown);
@@ -215,18 +218,21 @@ impl<'s, 't> FileWrites<'s, 't> {
             let Some(actual) = argument.expression().map(by_reference) else { continue };
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
             let properties = dummy.map(|dummy| dummy.properties);
-            let is_input = properties.is_some_and(|it| it.value || it.intent == Some(Intent::In) && !it.pointer);
+            let is_input = properties.is_some_and(|properties| {
+                properties.value || properties.intent == Some(Intent::In) && !properties.pointer
+            });
             if is_input || !matches!(actual.kind, ExpressionKind::Reference(_)) {
                 continue;
             }
-            let passed = PassedArgument {
+            let passed_argument = PassedArgument {
                 callee,
                 position,
                 count,
                 keyword: argument.keyword.map(|keyword| names.text(keyword.name).to_owned()),
             };
-            let may_reshape = properties.map_or(!is_implicit, |it| it.allocatable || it.pointer);
-            self.write_expression(id, actual, WriteKind::Passed(passed, may_reshape));
+            let may_reshape =
+                properties.map_or(!is_implicit, |properties| properties.allocatable || properties.pointer);
+            self.write_expression(id, actual, WriteKind::Passed(passed_argument, may_reshape));
         }
     }
 
@@ -297,7 +303,8 @@ fn may_be_procedure(symbol: &Symbol) -> bool {
 }
 
 fn direct_form(reference: &Reference, symbol: Option<&Symbol>) -> CalleeForm {
-    let is_indirect = |it: &Symbol| it.is_dummy || it.is_pointer || matches!(it.kind, SymbolKind::ProcedurePointer);
+    let is_indirect =
+        |symbol: &Symbol| symbol.is_dummy || symbol.is_pointer || matches!(symbol.kind, SymbolKind::ProcedurePointer);
     match reference.parts.len() {
         1 if symbol.is_some_and(is_indirect) => CalleeForm::Indirect,
         1 => CalleeForm::Direct,

@@ -32,8 +32,9 @@ impl CompilerOptions {
             options.form = form(argument, next).or(options.form);
             options.fixed_line_length = line_length(argument, next).or(options.fixed_line_length);
             // `-o` takes a separate operand only, because `-openmp` and others begin with it.
-            let option =
-                ["-D", "-U", "-I", "-J", "-module-dir", "-module"].into_iter().find(|one| argument.starts_with(one));
+            let option = ["-D", "-U", "-I", "-J", "-module-dir", "-module"]
+                .into_iter()
+                .find(|prefix| argument.starts_with(prefix));
             let Some(option) = option.or((argument == "-o").then_some("-o")) else { continue };
             let operand = match &argument[option.len()..] {
                 "" => arguments.next().unwrap_or_default(),
@@ -73,9 +74,9 @@ fn line_length(argument: &str, next: &str) -> Option<FixedLineLength> {
         ("-extend-source" | "-extend_source" | "-Mextend", _) => "132",
         ("-noextend-source", _) => "72",
         ("-72" | "-80" | "-132", _) => &argument[1..],
-        _ => {
-            ["-ffixed-line-length-", "-ffixed-line-length=", "-N"].iter().find_map(|one| argument.strip_prefix(one))?
-        }
+        _ => ["-ffixed-line-length-", "-ffixed-line-length=", "-N"]
+            .iter()
+            .find_map(|prefix| argument.strip_prefix(prefix))?,
     };
     match length {
         "none" | "0" => Some(FixedLineLength::Unlimited),

@@ -85,8 +85,8 @@ impl BuildDescription {
 
     /// Returns the include directories of all compilations.
     pub fn include_directories(&self) -> Vec<PathBuf> {
-        let all = self.compilations.values().flatten().flat_map(|options| &options.include_directories);
-        let mut directories: Vec<PathBuf> = all.cloned().collect();
+        let all_directories = self.compilations.values().flatten().flat_map(|options| &options.include_directories);
+        let mut directories: Vec<PathBuf> = all_directories.cloned().collect();
         directories.sort();
         directories.dedup();
         directories
@@ -101,7 +101,7 @@ impl BuildDescription {
         let file = paths::real(file);
         let packages = self.packages.iter().filter(|(directory, _)| file.starts_with(directory));
         let package = packages.max_by_key(|(directory, _)| directory.as_os_str().len()).map(|(_, options)| options);
-        self.compilations.get(&file).and_then(|all| all.first()).or(package)
+        self.compilations.get(&file).and_then(|compilations| compilations.first()).or(package)
     }
 
     /// Returns the files that no target builds. A description that omits most files is taken to be incomplete, and then
@@ -123,16 +123,16 @@ impl BuildDescription {
         if self.compilations.is_empty() {
             return None;
         }
-        let all = self.compilations.get(&paths::real(file))?;
-        let written = |options: &CompilerOptions| {
+        let compilations = self.compilations.get(&paths::real(file))?;
+        let output_directories = |options: &CompilerOptions| {
             [options.output.as_deref().and_then(target_directory), options.module_directory.clone()]
                 .into_iter()
                 .flatten()
         };
-        let first = all.first()?;
+        let first = compilations.first()?;
         Some(BuildTarget {
-            written: all.iter().flat_map(written).collect(),
-            searched: written(first).chain(first.include_directories.iter().cloned()).collect(),
+            written: compilations.iter().flat_map(output_directories).collect(),
+            searched: output_directories(first).chain(first.include_directories.iter().cloned()).collect(),
         })
     }
 }

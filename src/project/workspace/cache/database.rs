@@ -117,10 +117,10 @@ impl Database {
 
     /// Returns the value that is stored under a key.
     pub(super) fn get(&self, key: u128) -> Result<Option<StoredValue>, DatabaseError> {
-        let found = self.connection.prepare_cached(SELECT)?.query_row([key.to_be_bytes()], |row| {
+        let value = self.connection.prepare_cached(SELECT)?.query_row([key.to_be_bytes()], |row| {
             Ok(StoredValue { bytes: row.get(0)?, needs_renewal: row.get::<_, i64>(1)? > self.limit / 2 })
         });
-        Ok(found.optional()?)
+        Ok(value.optional()?)
     }
 
     /// Stores values under their keys in one transaction, unless they alone would exceed the limit. Old entries are

@@ -93,9 +93,12 @@ impl InputLog {
     pub fn is_current(&self, record: &InputRecord) -> bool {
         let (files, roots) = (self.files.clone(), self.roots.clone());
         let headers = self.headers.below(self.headers.directories());
-        let now = InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() });
-        record.files.iter().all(|(path, state)| now.state(path) == *state)
-            && record.headers.iter().all(|(name, candidates)| now.headers.digest_of_candidates(name) == *candidates)
+        let current_log = InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() });
+        record.files.iter().all(|(path, state)| current_log.state(path) == *state)
+            && record
+                .headers
+                .iter()
+                .all(|(name, candidates)| current_log.headers.digest_of_candidates(name) == *candidates)
     }
 
     /// Returns a hash of the files that a computation depends on, in any order. They become inputs of this run.
@@ -116,8 +119,8 @@ impl InputLog {
     fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
         let bytes = self.files.read(path);
         let text = bytes.as_ref().ok().map(digest);
-        let known = self.states().get(path).copied();
-        let first = known.unwrap_or_else(|| {
+        let recorded_state = self.states().get(path).copied();
+        let first = recorded_state.unwrap_or_else(|| {
             let location = || digest(&(paths::real(path), self.roots.enclose(path)));
             let state = text.map(|text| FileState { text, location: location() });
             *self.states().entry(path.to_path_buf()).or_insert(state)

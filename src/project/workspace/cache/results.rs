@@ -105,15 +105,15 @@ impl ResultCache {
         self.get_or_probe(view, &|()| None, &|| (compute(), Vec::new()))
     }
 
-    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `ask` returns the hash of the present
+    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `answer_probe` returns the hash of the present
     /// answer to a probe. It is called only if the other dependencies and the earlier probes are unchanged.
     pub fn get_or_probe<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
         &self,
         view: &FileView<'_>,
-        ask: &dyn Fn(&P) -> Option<u128>,
+        answer_probe: &dyn Fn(&P) -> Option<u128>,
         compute: &dyn Fn() -> Probed<T, P>,
     ) -> T {
-        self.answer(self.request(type_name::<T>(), view), ask, compute)
+        self.answer(self.request(type_name::<T>(), view), answer_probe, compute)
     }
 
     /// Replaces a result about a file. `compute` gets the result for an earlier text of the file if its other
@@ -142,11 +142,11 @@ impl ResultCache {
     fn answer<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
         &self,
         request: Request<'_>,
-        ask: &dyn Fn(&P) -> Option<u128>,
+        answer_probe: &dyn Fn(&P) -> Option<u128>,
         compute: &dyn Fn() -> Probed<T, P>,
     ) -> T {
         let mut versions: Vec<Version<P>> = self.get(request.key).unwrap_or_default();
-        if let Some(result) = self.load(request, &mut versions, ask) {
+        if let Some(result) = self.load(request, &mut versions, answer_probe) {
             return result.into_inner();
         }
         tracing::debug!(result = type_name::<T>(), path = ?request.path, "not in the cache");
@@ -165,9 +165,9 @@ impl ResultCache {
         &self,
         request: Request<'_>,
         versions: &mut Vec<Version<P>>,
-        ask: &dyn Fn(&P) -> Option<u128>,
+        answer_probe: &dyn Fn(&P) -> Option<u128>,
     ) -> Option<Traced<T>> {
-        let version = self.take_valid(request, versions, ask)?;
+        let version = self.take_valid(request, versions, answer_probe)?;
         let (stamp, result): (u128, T) = self.get(digest(&(request.key, version.slot)))?;
         (stamp == version.stamp).then(|| Traced::with_dependencies(result, version.dependencies))
     }
@@ -175,11 +175,11 @@ impl ResultCache {
     fn store<T: Serialize, P: Serialize>(
         &self,
         request: Request<'_>,
-        others: Vec<Version<P>>,
+        other_versions: Vec<Version<P>>,
         result: &Traced<T>,
         probes: Vec<(P, Option<u128>)>,
     ) {
-        if let Some((slot, stamp)) = self.add_version(request, others, result.dependencies(), probes) {
+        if let Some((slot, stamp)) = self.add_version(request, other_versions, result.dependencies(), probes) {
             self.put(digest(&(request.key, slot)), &(stamp, result.get()));
         }
     }
@@ -189,12 +189,12 @@ impl ResultCache {
         &self,
         request: Request<'_>,
         versions: &mut Vec<Version<P>>,
-        ask: &dyn Fn(&P) -> Option<u128>,
+        answer_probe: &dyn Fn(&P) -> Option<u128>,
     ) -> Option<Version<P>> {
         let is_valid = |version: &Version<P>| {
             version.text == request.text
                 && version.state == self.state(&version.dependencies)
-                && version.probes.iter().all(|(probe, answer)| untraced(|| ask(probe)) == *answer)
+                && version.probes.iter().all(|(probe, answer)| untraced(|| answer_probe(probe)) == *answer)
         };
         let position = versions.iter().position(is_valid)?;
         if position > 0 {
@@ -214,7 +214,7 @@ impl ResultCache {
         probes: Vec<(P, Option<u128>)>,
     ) -> Option<(usize, u128)> {
         versions.truncate(MAX_VERSIONS - 1);
-        let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|other| other.slot != slot))?;
+        let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|version| version.slot != slot))?;
         let (text, state) = (request.text, self.state(dependencies));
         let answers = serialised_digest(&probes).filter(|_| probes.iter().all(|(_, answer)| answer.is_some()))?;
         let stamp = digest(&(text, state, answers));

@@ -38,8 +38,10 @@ pub struct Cache {
 impl Cache {
     /// Returns the directory of the store, or `None` if the user has no cache directory.
     pub fn directory() -> Option<PathBuf> {
-        let named = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
-        named.map(PathBuf::from).or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join("camfort-rs")))
+        let configured_directory = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
+        configured_directory
+            .map(PathBuf::from)
+            .or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join("camfort-rs")))
     }
 
     /// Opens the store in a directory, which is created on first use. `settings` must determine all
@@ -222,12 +224,12 @@ mod tests {
     fn a_lock_that_is_never_released_makes_entries_absent() {
         let directory = tempfile::tempdir().expect("a temporary directory");
         open(directory.path(), "").put(1, &7u8);
-        let other = rusqlite::Connection::open(database_file(directory.path())).expect("the database is intact");
-        other.execute_batch("BEGIN EXCLUSIVE").expect("the database is not locked");
+        let connection = rusqlite::Connection::open(database_file(directory.path())).expect("the database is intact");
+        connection.execute_batch("BEGIN EXCLUSIVE").expect("the database is not locked");
         let cache = open(directory.path(), "");
         assert!((0..1000).all(|_| cache.get::<u8>(1).is_none()));
         assert_eq!(cache.close(), None);
-        drop(other);
+        drop(connection);
         assert_eq!(open(directory.path(), "").get::<u8>(1), Some(7));
     }
 
@@ -237,8 +239,8 @@ mod tests {
         open(directory.path(), "").put(1, &"value of the entry");
         let path = database_file(directory.path());
         let mut bytes = fs::read(&path).expect("the database was written");
-        let at = memchr::memmem::find(&bytes, b"value of the entry").expect("the value is stored as it is");
-        bytes[at] = b'V';
+        let offset = memchr::memmem::find(&bytes, b"value of the entry").expect("the value is stored as it is");
+        bytes[offset] = b'V';
         fs::write(path, bytes).expect("the database can be written");
         assert_eq!(open(directory.path(), "").get::<String>(1), None);
     }

@@ -26,7 +26,7 @@ impl LoweredAssignment<'_> {
         let Some(root) = base(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
         let type_ = target.type_();
         let value = converted(self.value.clone(), type_);
-        let is_followed = is_kept(&value, type_) && !value.has_unknown();
+        let is_modelled = is_kept(&value, type_) && !value.has_unknown();
         let keeps_shape =
             target.rank() > value.rank() && !value.has_unknown() && !matches!(type_, Type::Character(_) | Type::Other);
         let is_reallocated = |object: &Formula| {
@@ -39,21 +39,21 @@ impl LoweredAssignment<'_> {
         let mut replace = unknowns.replacements(statement);
         change_variable(&unknowns.forget_allocations(formula, statement, &is_reallocated), &root, &mut |node| {
             let before = with_subscripts(node, &mut |part| self.before(part));
-            let known = match overlap(target, &before) {
+            let known_value = match overlap(target, &before) {
                 Overlap::None => Some(before),
                 Overlap::Inside(steps) => {
-                    let is_known = is_followed || steps.is_empty() && value.has_unknown();
+                    let is_known = is_modelled || steps.is_empty() && value.has_unknown();
                     let is_aligned = value.rank() == 0 || steps.is_empty() || has_same_bounds();
                     // A scalar cannot replace the array that it is assigned to, because their sums differ.
                     part_of(&value, &steps, target.rank())
                         .filter(|part| is_known && is_aligned && part.rank() == node.rank())
                 }
-                Overlap::If(condition) if is_followed && value.rank() == node.rank() => {
+                Overlap::If(condition) if is_modelled && value.rank() == node.rank() => {
                     Some(build::merge(&condition, &value, &before))
                 }
                 Overlap::If(_) | Overlap::Partial => None,
             };
-            Some(known.unwrap_or_else(|| replace(node)))
+            Some(known_value.unwrap_or_else(|| replace(node)))
         })
     }
 }

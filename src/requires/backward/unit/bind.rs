@@ -41,7 +41,7 @@ impl<'c> ArgumentAssociation<'c> {
         let statement = callee.site.statement;
         let mut actual: Vec<Option<Formula>> = vec![None; procedure.dummies.len()];
         for (argument, position) in callee.site.arguments.iter().zip(callee.positions()) {
-            if let Some(slot) = position.and_then(|at| actual.get_mut(at))
+            if let Some(slot) = position.and_then(|position| actual.get_mut(position))
                 && let Some(expression) = argument.expression()
                 && !matches!(expression.kind, ExpressionKind::Nil)
             {
@@ -81,24 +81,28 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns the positions of the dummy arguments to which a variable, or a part of it, is passed.
     pub(crate) fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
-        let is_of = move |actual: &Formula| base(actual).is_some_and(|of| of == *root);
-        self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
+        let is_of = move |actual: &Formula| base(actual).is_some_and(|actual_root| actual_root == *root);
+        self.actual
+            .iter()
+            .enumerate()
+            .filter(move |(_, actual)| actual.as_ref().is_some_and(is_of))
+            .map(|(position, _)| position)
     }
 
     /// Translates a formula over the callee's entry values into one over the caller's values.
     pub(crate) fn formula(&self, formula: &Formula) -> Formula {
-        let made = with_characters(&substitute(formula, &mut |node| self.node(node)));
+        let translation = with_characters(&substitute(formula, &mut |node| self.node(node)));
         // An elemental procedure is called for each element.
-        if made.rank() > 0 && formula.rank() == 0 && made.type_() == Type::Logical {
-            return build::call("all", vec![made]);
+        if translation.rank() > 0 && formula.rank() == 0 && translation.type_() == Type::Logical {
+            return build::call("all", vec![translation]);
         }
-        made
+        translation
     }
 
     fn node(&self, node: &Formula) -> Option<Formula> {
         match node.kind() {
             Kind::Value(variable) => match &variable.root {
-                VariableRoot::Dummy(at) => Some(self.value(*at as usize, node)),
+                VariableRoot::Dummy(position) => Some(self.value(*position as usize, node)),
                 VariableRoot::Global(_) => None,
                 VariableRoot::Host(unit, name) => self.of_host(unit, name),
                 VariableRoot::Local(_) => Some(self.lost(node)),
@@ -109,8 +113,8 @@ impl<'c> ArgumentAssociation<'c> {
             }
             Kind::Call(name, arguments) if &**name == "present" => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
-                let VariableRoot::Dummy(at) = variable.root else { return None };
-                Some(match self.actual(at as usize) {
+                let VariableRoot::Dummy(position) = variable.root else { return None };
+                Some(match self.actual(position as usize) {
                     None => build::logical(false),
                     Some(actual) => match actual.kind() {
                         Kind::Value(variable) if variable.is_optional => build::call("present", vec![actual.clone()]),
@@ -125,8 +129,8 @@ impl<'c> ArgumentAssociation<'c> {
             }
             Kind::Call(name, arguments) if matches!(&**name, "size" | "shape" | "lbound" | "ubound") => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
-                let VariableRoot::Dummy(at) = variable.root else { return None };
-                let (dummy, actual) = (self.procedure.dummies.get(at as usize)?, self.actual(at as usize)?);
+                let VariableRoot::Dummy(position) = variable.root else { return None };
+                let (dummy, actual) = (self.procedure.dummies.get(position as usize)?, self.actual(position as usize)?);
                 let has_same_bounds =
                     variable.is_allocatable || dummy.begins_at_one && self.variables.begins_at_one(actual);
                 (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
@@ -137,17 +141,17 @@ impl<'c> ArgumentAssociation<'c> {
             }
             Kind::Element(array, subscripts) => {
                 let Kind::Value(variable) = array.kind() else { return None };
-                let VariableRoot::Dummy(at) = variable.root else { return None };
-                Some(self.element(at as usize, array, subscripts))
+                let VariableRoot::Dummy(position) = variable.root else { return None };
+                Some(self.element(position as usize, array, subscripts))
             }
             _ => None,
         }
     }
 
     /// Returns the value of a dummy argument in the caller's terms.
-    fn value(&self, at: usize, node: &Formula) -> Formula {
-        let Some(dummy) = self.procedure.dummies.get(at) else { return self.lost(node) };
-        match self.actual(at) {
+    fn value(&self, position: usize, node: &Formula) -> Formula {
+        let Some(dummy) = self.procedure.dummies.get(position) else { return self.lost(node) };
+        match self.actual(position) {
             Some(actual) if dummy.rank == 0 && actual.rank() > 0 && base(actual).is_none() => actual.clone(),
             Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => self.as_dummy(actual, dummy),
             None if dummy.is_optional => {
@@ -176,27 +180,29 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Translates an element or section of a dummy array into the caller's terms.
-    fn element(&self, at: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
+    fn element(&self, position: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
         let subscripts: Vec<FormulaSubscript> =
-            subscripts.iter().map(|one| one.map(&mut |part| self.formula(part))).collect();
-        let lost = || self.lost(&build::element(array.clone(), subscripts.clone()));
-        let (Some(dummy), Some(actual)) = (self.procedure.dummies.get(at), self.actual(at)) else { return lost() };
+            subscripts.iter().map(|subscript| subscript.map(&mut |part| self.formula(part))).collect();
+        let unknown_element = || self.lost(&build::element(array.clone(), subscripts.clone()));
+        let (Some(dummy), Some(actual)) = (self.procedure.dummies.get(position), self.actual(position)) else {
+            return unknown_element();
+        };
         if dummy.rank != actual.rank() || !dummy.begins_at_one {
-            return lost();
+            return unknown_element();
         }
         match actual.kind() {
             Kind::Value(_) | Kind::Component(..) if self.variables.begins_at_one(actual) => {
                 build::element(actual.clone(), subscripts)
             }
-            Kind::Element(of, sections) => match (sections.as_slice(), subscripts.as_slice()) {
+            Kind::Element(actual_array, sections) => match (sections.as_slice(), subscripts.as_slice()) {
                 ([FormulaSubscript::Section(Some(first), _, None)], [FormulaSubscript::Index(index)]) => {
                     let shift = build::arithmetic(FormulaOperator::Subtract, first.clone(), build::integer(1));
                     let index = build::arithmetic(FormulaOperator::Add, index.clone(), shift);
-                    build::element(of.clone(), vec![FormulaSubscript::Index(index)])
+                    build::element(actual_array.clone(), vec![FormulaSubscript::Index(index)])
                 }
-                _ => lost(),
+                _ => unknown_element(),
             },
-            _ => lost(),
+            _ => unknown_element(),
         }
     }
 

@@ -60,10 +60,10 @@ impl CallTransformer<'_> {
     fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &Formula) -> Option<ValueAfterCall<'p>> {
         let (root, procedure) = (variable_of(node)?, binding.procedure);
         let returned = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
-        for at in binding.dummies_of(&root).filter(|&at| procedure.dummies[at].is_changed) {
-            match overlap(binding.actual(at)?, node) {
+        for position in binding.dummies_of(&root).filter(|&position| procedure.dummies[position].is_changed) {
+            match overlap(binding.actual(position)?, node) {
                 Overlap::None => {}
-                Overlap::Inside(steps) => return Some(returned(returned_in(procedure, at, &steps))),
+                Overlap::Inside(steps) => return Some(returned(returned_in(procedure, position, &steps))),
                 Overlap::If(_) | Overlap::Partial => return Some(ValueAfterCall::Unknown),
             }
         }
@@ -92,10 +92,10 @@ impl CallTransformer<'_> {
 }
 
 /// Returns the value that a procedure returns in a dummy argument, or in the component of it that `steps` selects.
-fn returned_in<'p>(procedure: &'p ProcedureContract, at: usize, steps: &[Formula]) -> Option<&'p Formula> {
-    let dummy = &procedure.dummies[at];
+fn returned_in<'p>(procedure: &'p ProcedureContract, position: usize, steps: &[Formula]) -> Option<&'p Formula> {
+    let dummy = &procedure.dummies[position];
     let mut designator = build::value(Arc::new(FormulaVariable {
-        root: VariableRoot::Dummy(at as u32),
+        root: VariableRoot::Dummy(position as u32),
         name: dummy.name.as_str().into(),
         type_: dummy.type_,
         rank: 0,

@@ -38,13 +38,16 @@ pub(crate) struct Callee<'c> {
 impl Callee<'_> {
     /// Returns the position of the dummy argument for each argument of the call.
     pub(crate) fn positions(&self) -> Vec<Option<usize>> {
-        self.site.associate(self.procedure.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
+        self.site
+            .associate(self.procedure.iter().flat_map(|contract| &contract.dummies).map(|dummy| dummy.name.as_str()))
     }
 
     /// Returns, for each argument of the call, whether the call may change it.
     pub(crate) fn changed_arguments(&self) -> Vec<bool> {
         let Some(procedure) = &self.procedure else {
-            return (0..self.site.arguments.len()).map(|at| self.changes.may_change_argument(self.site, at)).collect();
+            return (0..self.site.arguments.len())
+                .map(|position| self.changes.may_change_argument(self.site, position))
+                .collect();
         };
         let dummy = |position: Option<usize>| procedure.dummies.get(position?);
         self.positions().into_iter().map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed)).collect()

@@ -47,7 +47,8 @@ impl<'u> UnitChanges<'u> {
     ) -> Self {
         let UnitVariables { tree, resolved, flow, declared, .. } = *variables;
         let targets = pointer_targets(variables);
-        let reachable = changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&it| variables.root(it));
+        let reachable =
+            changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&symbol| variables.root(symbol));
         let exposed = targets.iter().cloned().chain(reachable.filter(|root| !root.is_shared())).collect();
         let mut calls: FxHashMap<StatementId, Vec<Callee<'u>>> = FxHashMap::default();
         for &id in &flow.statements {
@@ -65,8 +66,8 @@ impl<'u> UnitChanges<'u> {
         }
         for (&position, symbols) in &mut by_position {
             let id = flow.statements[position];
-            let kept = calls.get(&id).map_or(Vec::new(), |calls| kept_arguments(variables, id, calls));
-            symbols.retain(|symbol| !kept.contains(symbol));
+            let unchanged_arguments = calls.get(&id).map_or(Vec::new(), |calls| kept_arguments(variables, id, calls));
+            symbols.retain(|symbol| !unchanged_arguments.contains(symbol));
             symbols.extend(flow.effects.implicit_in(position..=position).filter_map(ImplicitEffect::variable));
         }
         UnitChanges { variables, flow, callees, by_position, calls, targets, exposed }
@@ -98,7 +99,9 @@ impl<'u> UnitChanges<'u> {
     /// as a function reference.
     pub(crate) fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
         let subroutine = self.subroutine(statement);
-        self.calls(statement).iter().filter(move |&callee| subroutine.is_none_or(|it| !std::ptr::eq(it, callee)))
+        self.calls(statement)
+            .iter()
+            .filter(move |&callee| subroutine.is_none_or(|subroutine| !std::ptr::eq(subroutine, callee)))
     }
 
     /// Returns whether a call changes nothing.
@@ -122,7 +125,8 @@ impl<'u> UnitChanges<'u> {
     /// Returns whether the impure calls of a statement may change a variable that the statement does not name.
     pub(crate) fn may_change_shared(&self, statement: StatementId, root: &VariableRoot) -> bool {
         let calls = self.calls(statement);
-        let has_implicit_call = || self.flow.position(statement).is_some_and(|at| self.has_implicit_call(at));
+        let has_implicit_call =
+            || self.flow.position(statement).is_some_and(|position| self.has_implicit_call(position));
         calls.is_empty() || calls.iter().any(|callee| callee.may_change(root)) || has_implicit_call()
     }
 
@@ -188,7 +192,7 @@ fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
 fn kept_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Callee<'_>]) -> Vec<SymbolId> {
     let symbol = |reference: &Reference| variables.first_symbol(id, reference);
     let kind = variables.tree.statements[id].kind.executed();
-    let (mut kept, mut changed) = (Vec::new(), Vec::new());
+    let (mut unchanged, mut changed) = (Vec::new(), Vec::new());
     if let StatementKind::Assignment { target, .. } = kind {
         changed.extend(symbol(target));
     } else if !changes_only_arguments(kind) {
@@ -196,11 +200,11 @@ fn kept_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Calle
     }
     for callee in calls {
         for (argument, is_changed) in callee.site.arguments.iter().zip(callee.changed_arguments()) {
-            if is_changed { &mut changed } else { &mut kept }.extend(argument.reference().and_then(symbol));
+            if is_changed { &mut changed } else { &mut unchanged }.extend(argument.reference().and_then(symbol));
         }
     }
-    kept.retain(|symbol| !changed.contains(symbol));
-    kept
+    unchanged.retain(|symbol| !changed.contains(symbol));
+    unchanged
 }
 
 /// Returns whether a statement is known to change nothing but the arguments of its calls.

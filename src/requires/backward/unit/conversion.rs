@@ -28,10 +28,12 @@ pub(super) fn converted(value: Formula, type_: Type) -> Formula {
 pub(super) fn is_kept(value: &Formula, type_: Type) -> bool {
     match (value.type_(), type_) {
         _ if build::is_constant(value) => true,
-        (Type::Integer(one), Type::Integer(other)) => one <= other,
+        (Type::Integer(value_kind), Type::Integer(target_kind)) => value_kind <= target_kind,
         (Type::Integer(_), Type::Real(8)) => true,
-        (Type::Real(one), Type::Real(other)) => one <= other,
-        (Type::Character(one), Type::Character(other)) => other.is_none() || one.is_some() && one <= other,
+        (Type::Real(value_kind), Type::Real(target_kind)) => value_kind <= target_kind,
+        (Type::Character(value_length), Type::Character(target_length)) => {
+            target_length.is_none() || value_length.is_some() && value_length <= target_length
+        }
         (Type::Logical, Type::Logical) => true,
         _ => false,
     }

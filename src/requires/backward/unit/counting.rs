@@ -65,8 +65,8 @@ impl Counting {
     /// Returns the value of the loop variable after the loop.
     pub(crate) fn value_after(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
-        let way = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
-        Some(build::arithmetic(FormulaOperator::Add, first.clone(), way))
+        let displacement = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
+        Some(build::arithmetic(FormulaOperator::Add, first.clone(), displacement))
     }
 }
 
@@ -90,11 +90,11 @@ pub(crate) fn increment(
 ) -> Option<Formula> {
     let (changes, UnitVariables { tree, flow, .. }) = (lowering.changes, lowering.variables);
     let symbol = lowering.variables.symbol_of(root)?;
-    let mut changing = flow.control.positions_in(loops.blocks(header)?).filter(|&position| {
+    let mut changing_positions = flow.control.positions_in(loops.blocks(header)?).filter(|&position| {
         changes.changed_at(position).contains(&symbol) || changes.counted_at(position) == Some(symbol)
     });
-    let (only, None) = (changing.next()?, changing.next()) else { return None };
-    let id = flow.statements[only];
+    let (position, None) = (changing_positions.next()?, changing_positions.next()) else { return None };
+    let id = flow.statements[position];
     let StatementKind::Assignment { target, value } = &tree.statements[id].kind else { return None };
     let target = lowering.reference(id, target)?;
     if base(&target).as_ref() != Some(root) || !matches!(target.kind(), Kind::Value(_)) || target.rank() != 0 {
@@ -102,5 +102,6 @@ pub(crate) fn increment(
     }
     let added = Linear::difference(&lowering.expression(id, value), &target)?.formula();
     let is_invariant = !added.has_unknown() && !changed.iter().any(|root| added.mentions(root));
-    (is_invariant && loops.is_once_per_iteration(&flow.control, header, flow.control.block_of[only])).then_some(added)
+    (is_invariant && loops.is_once_per_iteration(&flow.control, header, flow.control.block_of[position]))
+        .then_some(added)
 }

@@ -24,16 +24,17 @@ pub(crate) fn edge_conditions(
     match flow.branch(tree, position, targets) {
         Some(BranchChoice::Test { condition, outcomes }) => {
             let condition = lower(condition);
-            outcomes.into_iter().map(|holds| if holds { condition.clone() } else { not(&condition) }).collect()
+            outcomes.into_iter().map(|is_true| if is_true { condition.clone() } else { not(&condition) }).collect()
         }
         Some(BranchChoice::Case { selector, cases }) => {
             let value = lower(selector);
             let matches = |ranges: &[CaseRange]| any(ranges.iter().map(|range| in_range(&value, range, &lower)));
             let cases: Vec<(BlockId, Formula)> =
                 cases.iter().map(|&(block, ranges)| (block, matches(ranges))).collect();
-            let otherwise = all(cases.iter().map(|(_, condition)| not(condition)));
-            let condition = |target: &BlockId| cases.iter().find(|(block, _)| block == target).map(|(_, it)| it);
-            targets.iter().map(|target| condition(target).unwrap_or(&otherwise).clone()).collect()
+            let default_condition = all(cases.iter().map(|(_, condition)| not(condition)));
+            let condition =
+                |target: &BlockId| cases.iter().find(|(block, _)| block == target).map(|(_, condition)| condition);
+            targets.iter().map(|target| condition(target).unwrap_or(&default_condition).clone()).collect()
         }
         Some(BranchChoice::Compared { value, outcomes }) => {
             let value = lower(value);
@@ -58,7 +59,7 @@ fn in_range(value: &Formula, range: &CaseRange, lower: &dyn Fn(&Expression) -> F
         _ => build::compare(relation, value.clone(), lower(bound)),
     };
     match range {
-        CaseRange::Value(only) => compare(RelationalOperator::Equal, only),
+        CaseRange::Value(case_value) => compare(RelationalOperator::Equal, case_value),
         CaseRange::Range(first, last) => all([
             first.as_ref().map_or(build::logical(true), |first| compare(RelationalOperator::GreaterEqual, first)),
             last.as_ref().map_or(build::logical(true), |last| compare(RelationalOperator::LessEqual, last)),

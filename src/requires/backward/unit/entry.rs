@@ -16,12 +16,14 @@ use crate::backward::inquiries::substitute_values;
 pub(crate) fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
     let ExpressionLowering { variables, unknowns, .. } = *lowering;
     let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
-    let is_own = |object: &Formula| {
+    let is_local_or_output = |object: &Formula| {
         let symbol = base(object).and_then(|root| variables.symbol_of(&root));
-        symbol.map(|it| variables.resolved.symbol(it)).is_some_and(|it| !it.is_dummy || it.intent == Some(Intent::Out))
+        symbol
+            .map(|symbol| variables.resolved.symbol(symbol))
+            .is_some_and(|variable| !variable.is_dummy || variable.intent == Some(Intent::Out))
     };
     let mut replace = unknowns.replacements(first);
-    substitute_values(&unknowns.forget_allocations(formula, first, &is_own), &mut |node| {
+    substitute_values(&unknowns.forget_allocations(formula, first, &is_local_or_output), &mut |node| {
         let root = variable_of(node)?;
         let symbol = variables.symbol_of(&root)?;
         let variable = variables.resolved.symbol(symbol);

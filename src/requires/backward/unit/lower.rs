@@ -75,8 +75,8 @@ impl<'u> ExpressionLowering<'u> {
     /// method is called.
     pub(crate) fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
         let key = (statement, std::ptr::from_ref(expression).addr());
-        if let Some(known) = self.expressions.borrow().get(&key) {
-            return self.unknowns.renewed(known);
+        if let Some(cached_formula) = self.expressions.borrow().get(&key) {
+            return self.unknowns.renewed(cached_formula);
         }
         let formula = self.lower_within(statement, expression, 0);
         self.expressions.borrow_mut().insert(key, formula.clone());
@@ -96,13 +96,14 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     fn lower_within(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
-        let made = match &expression.kind {
+        let formula = match &expression.kind {
             ExpressionKind::Literal(literal) => literal_value(self.variables, statement, literal),
             ExpressionKind::Reference(reference) => {
                 // An array constant may be given by a scalar, and formulas know the ranks of common intrinsics only.
                 let rank = || self.resolved.rank(self.tree, statement, expression);
-                self.reference_within(statement, reference, depth)
-                    .filter(|made| designator::base(made).is_some() || rank().is_none_or(|rank| rank == made.rank()))
+                self.reference_within(statement, reference, depth).filter(|formula| {
+                    designator::base(formula).is_some() || rank().is_none_or(|rank| rank == formula.rank())
+                })
             }
             ExpressionKind::Parenthesised(inner) => Some(self.lower_within(statement, inner, depth)),
             ExpressionKind::Unary(operator, operand) => {
@@ -116,16 +117,16 @@ impl<'u> ExpressionLowering<'u> {
             }
             ExpressionKind::Binary(operations) => self.operations(statement, operations, depth),
             ExpressionKind::ArrayConstructor { values, .. } => {
-                let is_plain = |value: &Expression| {
+                let is_single_value = |value: &Expression| {
                     !matches!(value.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Repeat(..))
                 };
                 let parts: Vec<Formula> = values
                     .iter()
-                    .filter(|value| is_plain(value))
+                    .filter(|value| is_single_value(value))
                     .map(|value| self.lower_within(statement, value, depth))
                     .collect();
-                let is_whole = parts.len() == values.len() && parts.iter().all(|part| part.rank() == 0);
-                is_whole.then(|| Formula::new(Kind::Array(parts)))
+                let is_complete = parts.len() == values.len() && parts.iter().all(|part| part.rank() == 0);
+                is_complete.then(|| Formula::new(Kind::Array(parts)))
             }
             ExpressionKind::Complex(_)
             | ExpressionKind::Substring(..)
@@ -136,7 +137,7 @@ impl<'u> ExpressionLowering<'u> {
             | ExpressionKind::Star
             | ExpressionKind::Repeat(..) => None,
         };
-        made.unwrap_or_else(|| {
+        formula.unwrap_or_else(|| {
             let text = String::from_utf8_lossy(self.tree.source.texts.bytes(expression.span));
             let rank = self.resolved.rank(self.tree, statement, expression).unwrap_or(0);
             self.unknowns.value(text, self.unknowns.location(expression.span), Type::Other, rank)
@@ -149,24 +150,24 @@ impl<'u> ExpressionLowering<'u> {
         let operators: Vec<BinaryOperator> = operations.rest.iter().map(|(operator, _)| *operator).collect();
         // Strings are stored without trailing blanks, which matter here.
         if operators.contains(&BinaryOperator::Concatenate)
-            && operations.operands().any(|it| self.tree.ends_with_blank(it))
+            && operations.operands().any(|operand| self.tree.ends_with_blank(operand))
         {
             return None;
         }
         if operators.first() == Some(&BinaryOperator::Power) {
             // Powers associate to the right.
-            let mut made = operands.pop()?;
+            let mut power = operands.pop()?;
             while let Some(base) = operands.pop() {
-                made = build::arithmetic(FormulaOperator::Power, base, made);
+                power = build::arithmetic(FormulaOperator::Power, base, power);
             }
-            return Some(made);
+            return Some(power);
         }
         let mut rest = operands.into_iter();
-        let mut made = rest.next()?;
+        let mut result = rest.next()?;
         for (operator, operand) in operators.into_iter().zip(rest) {
-            made = binary(operator, made, operand)?;
+            result = binary(operator, result, operand)?;
         }
-        Some(made)
+        Some(result)
     }
 
     /// Lowers a reference of a statement.
@@ -178,7 +179,7 @@ impl<'u> ExpressionLowering<'u> {
         let classes = self.resolved.classify(self.tree, statement, reference);
         let first = reference.parts.first()?;
         let symbol = self.resolved.symbol_at(statement, first.name.name);
-        let mut made = match classes.first()? {
+        let mut designator = match classes.first()? {
             PartClass::Intrinsic => return self.intrinsic(statement, reference, depth),
             PartClass::Function => return self.function(statement, reference),
             PartClass::StatementFunction | PartClass::StructureConstructor | PartClass::Unknown => return None,
@@ -186,9 +187,9 @@ impl<'u> ExpressionLowering<'u> {
             PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => self.base(symbol?, depth)?,
         };
         let mut type_ = symbol.and_then(|symbol| self.resolved.symbol(symbol).type_);
-        for (at, part) in reference.parts.iter().enumerate() {
-            if at > 0 {
-                if matches!(classes.get(at), Some(PartClass::Function)) {
+        for (position, part) in reference.parts.iter().enumerate() {
+            if position > 0 {
+                if matches!(classes.get(position), Some(PartClass::Function)) {
                     return self.function(statement, reference);
                 }
                 let name = self.tree.names.text(part.name.name);
@@ -206,18 +207,18 @@ impl<'u> ExpressionLowering<'u> {
                     type_: component.type_.map_or(Type::Other, type_of),
                     rank: component.shape.as_ref().map_or(0, |shape| shape.rank),
                 };
-                made = build::component(made, Arc::new(member));
+                designator = build::component(designator, Arc::new(member));
             }
-            made = self.with_lists(statement, made, part, classes.get(at).copied(), depth)?;
+            designator = self.with_lists(statement, designator, part, classes.get(position).copied(), depth)?;
         }
-        Some(made)
+        Some(designator)
     }
 
     /// Returns the value of the symbol with which a reference starts: `a` in `a(i)%b`.
     fn base(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
-        let of = self.resolved.symbol(symbol);
-        if let SymbolKind::AssociateName { .. } = of.kind {
+        let variable = self.resolved.symbol(symbol);
+        if let SymbolKind::AssociateName { .. } = variable.kind {
             let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
             self.selectors.set(if depth == 0 { 1 } else { self.selectors.get() + 1 });
             let is_too_large = limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS)
@@ -225,10 +226,10 @@ impl<'u> ExpressionLowering<'u> {
             return (!is_too_large)
                 .then(|| self.as_associated(statement, self.lower_within(statement, selector, depth + 1)));
         }
-        if matches!(of.kind, SymbolKind::Parameter(_)) {
+        if matches!(variable.kind, SymbolKind::Parameter(_)) {
             return self.named_constant(symbol, depth);
         }
-        if of.is_volatile || of.equivalenced || of.is_pointer {
+        if variable.is_volatile || variable.equivalenced || variable.is_pointer {
             return None;
         }
         Some(self.variables.value(symbol))
@@ -239,7 +240,8 @@ impl<'u> ExpressionLowering<'u> {
     fn as_associated(&self, header: StatementId, selector: Formula) -> Formula {
         let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
         let flow = self.variables.flow;
-        let changes = flow.effects.changes.iter().filter(|(_, at)| (header..=last).contains(&flow.statements[*at]));
+        let changes =
+            flow.effects.changes.iter().filter(|(_, position)| (header..=last).contains(&flow.statements[*position]));
         with_subscripts(&selector, &mut |part| {
             let symbols: Vec<SymbolId> = changes.clone().map(|&(symbol, _)| symbol).collect();
             self.unknowns.forget_all(part, &self.variables.changeable(&symbols), header)
@@ -252,8 +254,8 @@ impl<'u> ExpressionLowering<'u> {
         if let Some(value) = self.variables.parameter(symbol) {
             return Some(build::integer(value));
         }
-        if let Some(known) = self.constants.borrow().get(&symbol) {
-            return Some(known.clone());
+        if let Some(cached_value) = self.constants.borrow().get(&symbol) {
+            return Some(cached_value.clone());
         }
         let Some((statement, value)) =
             self.initial.of_variable(symbol).filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS))
@@ -276,7 +278,7 @@ impl<'u> ExpressionLowering<'u> {
     fn with_lists(
         &self,
         statement: StatementId,
-        made: Formula,
+        parent: Formula,
         part: &Part,
         class: Option<PartClass>,
         depth: u8,
@@ -285,21 +287,21 @@ impl<'u> ExpressionLowering<'u> {
             return None;
         }
         let mut lists = part.lists.iter();
-        let mut made = made;
+        let mut designator = parent;
         let is_array = matches!(class, Some(PartClass::Array { .. }));
-        let has_subscripts = is_array || made.rank() > 0 && class == Some(PartClass::Constant);
+        let has_subscripts = is_array || designator.rank() > 0 && class == Some(PartClass::Constant);
         if let Some(list) = part.lists.first().filter(|_| has_subscripts) {
             lists.next();
-            made = build::element(made, self.subscripts(statement, list, depth)?);
+            designator = build::element(designator, self.subscripts(statement, list, depth)?);
         }
         if let Some(list) = lists.next() {
             let [Argument { value: ArgumentValue::Section(section), .. }] = list.items.as_slice() else { return None };
             let bound = |bound: &Option<Box<Expression>>| {
                 bound.as_ref().map(|bound| self.lower_within(statement, bound, depth))
             };
-            made = Formula::new(Kind::Substring(made, bound(&section.lower), bound(&section.upper)));
+            designator = Formula::new(Kind::Substring(designator, bound(&section.lower), bound(&section.upper)));
         }
-        lists.next().is_none().then_some(made)
+        lists.next().is_none().then_some(designator)
     }
 
     fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<FormulaSubscript>> {
@@ -320,20 +322,20 @@ impl<'u> ExpressionLowering<'u> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
         let row = intrinsics::function(self.tree.names.text(part.name.name))?;
-        if list.items.iter().filter_map(Argument::expression).any(|it| self.tree.ends_with_blank(it)) {
+        if list.items.iter().filter_map(Argument::expression).any(|argument| self.tree.ends_with_blank(argument)) {
             return None;
         }
         if row.class == IntrinsicClass::TypeInquiry {
             return self.type_inquiry(statement, row, list, depth);
         }
         // `a(:)` is `a` in a formula, but has other bounds.
-        let is_of_section = || match row.argument("array", list, &self.tree.names).map(|array| &array.kind) {
+        let has_section_argument = || match row.argument("array", list, &self.tree.names).map(|array| &array.kind) {
             Some(ExpressionKind::Reference(array)) => array.parts.last().is_some_and(|part| !part.lists.is_empty()),
             _ => true,
         };
         if row.class == IntrinsicClass::Impure
             || BY_KIND.contains(&row.name)
-            || matches!(row.name, "lbound" | "ubound") && is_of_section()
+            || matches!(row.name, "lbound" | "ubound") && has_section_argument()
         {
             return None;
         }
@@ -409,18 +411,18 @@ impl<'u> ExpressionLowering<'u> {
         list: &ArgumentList,
         depth: u8,
     ) -> Option<Vec<Formula>> {
-        let mut made: Vec<Option<Formula>> = Vec::new();
+        let mut slots: Vec<Option<Formula>> = Vec::new();
         for (position, argument) in list.items.iter().enumerate() {
-            let at = match argument.keyword {
+            let dummy_position = match argument.keyword {
                 Some(keyword) => row.position(self.tree.names.text(keyword.name))?,
                 None => position,
             };
-            if made.len() <= at {
-                made.resize(at + 1, None);
+            if slots.len() <= dummy_position {
+                slots.resize(dummy_position + 1, None);
             }
-            made[at] = Some(self.lower_within(statement, argument.expression()?, depth));
+            slots[dummy_position] = Some(self.lower_within(statement, argument.expression()?, depth));
         }
-        made.into_iter().collect()
+        slots.into_iter().collect()
     }
 
     /// Evaluates SIZE, LBOUND or UBOUND of an array with a declared shape.
@@ -428,19 +430,19 @@ impl<'u> ExpressionLowering<'u> {
         let Kind::Value(variable) = array.kind() else { return None };
         let symbol = self.variables.symbol_of(&variable.root)?;
         let bounds = &self.resolved.symbol(symbol).shape.as_ref()?.bounds;
-        let one = |at: usize| -> Option<(i64, Option<i64>)> {
-            let of = bounds.get(at)?;
-            Some((of.lower?, of.upper))
+        let bounds_of = |index: usize| -> Option<(i64, Option<i64>)> {
+            let dimension_bounds = bounds.get(index)?;
+            Some((dimension_bounds.lower?, dimension_bounds.upper))
         };
         match (name, dimension) {
             ("size", None) => {
-                let extents =
-                    (0..bounds.len()).map(|at| one(at).and_then(|(lower, upper)| Some((upper? - lower + 1).max(0))));
+                let extents = (0..bounds.len())
+                    .map(|index| bounds_of(index).and_then(|(lower, upper)| Some((upper? - lower + 1).max(0))));
                 extents.collect::<Option<Vec<_>>>().map(|extents| build::integer(extents.iter().product()))
             }
             (_, Some(dimension)) => {
-                let at = usize::try_from(dimension.as_integer()?).ok()?.checked_sub(1)?;
-                let (lower, upper) = one(at)?;
+                let index = usize::try_from(dimension.as_integer()?).ok()?.checked_sub(1)?;
+                let (lower, upper) = bounds_of(index)?;
                 match name {
                     "size" => Some(build::integer((upper? - lower + 1).max(0))),
                     "lbound" => Some(build::integer(lower)),
@@ -460,8 +462,8 @@ impl<'u> ExpressionLowering<'u> {
         let value = binding.formula(result);
         // The result refers to the values before the call, but it becomes part of a formula over the values after it.
         let is_stable = self.changes.is_unchanging(callee) || call.before(&value) == value;
-        let is_whole = value.rank() > 0 || !binding.is_elemental();
-        (is_stable && is_whole && !matches!(value.kind(), Kind::Unknown(_))).then_some(value)
+        let has_correct_rank = value.rank() > 0 || !binding.is_elemental();
+        (is_stable && has_correct_rank && !matches!(value.kind(), Kind::Unknown(_))).then_some(value)
     }
 }
 

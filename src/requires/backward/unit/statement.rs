@@ -78,8 +78,15 @@ impl<'u> StatementTransformer<'u> {
     /// Creates the transformers for the unit whose expressions are lowered by `lowering`.
     pub(crate) fn new(lowering: &'u ExpressionLowering<'u>) -> Self {
         let ExpressionLowering { variables, unknowns, changes, .. } = *lowering;
-        let touched = variables.flow.statements.iter().map(|_| OnceCell::new()).collect();
-        StatementTransformer { variables, unknowns, changes, lowering, touched, namelist_reads: RefCell::default() }
+        let footprints = variables.flow.statements.iter().map(|_| OnceCell::new()).collect();
+        StatementTransformer {
+            variables,
+            unknowns,
+            changes,
+            lowering,
+            touched: footprints,
+            namelist_reads: RefCell::default(),
+        }
     }
 
     /// Classifies a statement, or its action if it is a one-line IF.
@@ -161,7 +168,7 @@ impl<'u> StatementTransformer<'u> {
                 ImplicitEffect::Allocation(symbol) => {
                     let root = self.variables.root(symbol);
                     let formula =
-                        self.unknowns.forget_allocations(&formula, id, &|it| base(it).as_ref() == Some(&root));
+                        self.unknowns.forget_allocations(&formula, id, &|object| base(object).as_ref() == Some(&root));
                     self.unknowns.forget(&formula, &root, id)
                 }
             };
@@ -172,11 +179,12 @@ impl<'u> StatementTransformer<'u> {
     /// Returns the condition that must hold before a statement's function references are evaluated, so that `after`
     /// holds afterwards.
     pub(crate) fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
-        let mut changing = self.changes.functions(id).filter(|callee| !self.changes.is_unchanging(callee)).peekable();
-        if changing.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
+        let mut changing_functions =
+            self.changes.functions(id).filter(|callee| !self.changes.is_unchanging(callee)).peekable();
+        if changing_functions.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
             return after.clone();
         }
-        changing.fold(after.clone(), |after, callee| self.lowering.call(callee).before(&after))
+        changing_functions.fold(after.clone(), |after, callee| self.lowering.call(callee).before(&after))
     }
 
     fn before_assignment(&self, after: &Formula, id: StatementId, target: &Reference, value: &Expression) -> Formula {
@@ -219,7 +227,9 @@ impl<'u> StatementTransformer<'u> {
         let id = self.variables.flow.statements[position];
         let before = self.unknowns.forget_all(after, &self.variables.changeable(self.changes.changed_at(position)), id);
         let calls = self.changes.calls(id);
-        if !self.changes.calls_at(position) || !calls.is_empty() && calls.iter().all(|it| it.procedure.is_some()) {
+        if !self.changes.calls_at(position)
+            || !calls.is_empty() && calls.iter().all(|callee| callee.procedure.is_some())
+        {
             return before;
         }
         let before = self.unknowns.forget_all(&before, &self.changes.exposed, id);
@@ -249,16 +259,16 @@ impl<'u> StatementTransformer<'u> {
 
     fn namelist_read(&self, position: FlowPosition, group: Name) -> NamelistRead {
         let id = self.variables.flow.statements[position];
-        let (place, name) = (self.unknowns.location_of(id), Arc::<str>::from(self.variables.tree.names.text(group)));
+        let (location, name) = (self.unknowns.location_of(id), Arc::<str>::from(self.variables.tree.names.text(group)));
         let input = |item: Formula| {
-            let (place, group) = (place.clone(), name.clone());
-            let input = NamelistInput { place, variable: item.clone(), group, before: item.clone() };
+            let (location, group) = (location.clone(), name.clone());
+            let input = NamelistInput { place: location, variable: item.clone(), group, before: item.clone() };
             Some((base(&item)?, (item, Formula::new(Kind::Input(Arc::new(input))))))
         };
         let inputs: BTreeMap<_, _> = self.variables.in_namelist(id, group).into_iter().filter_map(input).collect();
-        let mut others = self.variables.changeable(self.changes.changed_at(position));
-        others.retain(|root| !inputs.contains_key(root));
-        NamelistRead { inputs, others }
+        let mut other_changes = self.variables.changeable(self.changes.changed_at(position));
+        other_changes.retain(|root| !inputs.contains_key(root));
+        NamelistRead { inputs, others: other_changes }
     }
 
     /// Returns whether [`Self::before`] may change a formula. If the result is `false`, it certainly does not.
@@ -281,58 +291,59 @@ impl<'u> StatementTransformer<'u> {
         if self.changes.has_changing_functions(id) {
             return Touched::ANYTHING;
         }
-        let mut touched = Touched::default();
+        let mut footprint = Touched::default();
         match self.transformation(id) {
             Transformation::Assignment(target, _) => {
-                touched.add(self.assigned_root(id, target).as_slice());
+                footprint.add(self.assigned_root(id, target).as_slice());
                 if self.is_through_pointer(id, target) {
-                    touched.add(&self.changes.targets);
+                    footprint.add(&self.changes.targets);
                 }
             }
-            Transformation::Call(callee) => touched = self.touched_by_call(position, callee),
-            Transformation::NamelistRead(_) => touched = Touched::ANYTHING,
+            Transformation::Call(callee) => footprint = self.touched_by_call(position, callee),
+            Transformation::NamelistRead(_) => footprint = Touched::ANYTHING,
             Transformation::Loop => {}
             Transformation::Allocation(..) | Transformation::Opaque => {
-                touched.shared = self.changes.calls_at(position);
-                self.add_symbols(&mut touched, self.changes.changed_at(position));
+                footprint.shared = self.changes.calls_at(position);
+                self.add_symbols(&mut footprint, self.changes.changed_at(position));
             }
         }
         for effect in self.variables.flow.effects.implicit_in(position..=position) {
-            touched.shared |= effect == ImplicitEffect::Call;
-            self.add_symbols(&mut touched, effect.variable().as_slice());
+            footprint.shared |= effect == ImplicitEffect::Call;
+            self.add_symbols(&mut footprint, effect.variable().as_slice());
         }
-        if touched.shared {
-            touched.add(&self.changes.exposed);
+        if footprint.shared {
+            footprint.add(&self.changes.exposed);
         }
-        touched
+        footprint
     }
 
     fn touched_by_call(&self, position: FlowPosition, callee: &Callee<'_>) -> Touched {
-        let mut touched = Touched::default();
+        let mut footprint = Touched::default();
         let Some(binding) = self.lowering.arguments_of(callee) else {
-            let object = callee.site.object().and_then(|it| self.variables.first_symbol(callee.site.statement, it));
-            self.add_symbols(&mut touched, object.as_slice());
-            self.add_symbols(&mut touched, self.changes.changed_at(position));
-            return Touched { shared: true, ..touched };
+            let object =
+                callee.site.object().and_then(|object| self.variables.first_symbol(callee.site.statement, object));
+            self.add_symbols(&mut footprint, object.as_slice());
+            self.add_symbols(&mut footprint, self.changes.changed_at(position));
+            return Touched { shared: true, ..footprint };
         };
         let procedure = binding.procedure;
-        for at in (0..procedure.dummies.len()).filter(|&at| procedure.dummies[at].is_changed) {
-            touched.add(binding.actual(at).and_then(base).as_slice());
+        for position in (0..procedure.dummies.len()).filter(|&position| procedure.dummies[position].is_changed) {
+            footprint.add(binding.actual(position).and_then(base).as_slice());
         }
         if binding.may_change_targets() {
-            touched.add(&self.changes.targets);
+            footprint.add(&self.changes.targets);
         }
         for root in &procedure.changes {
             match root {
-                VariableRoot::Global(_) => touched.roots |= root_bit(root),
+                VariableRoot::Global(_) => footprint.roots |= root_bit(root),
                 // It may be a variable of this unit.
                 VariableRoot::Host(..) | VariableRoot::Dummy(_) | VariableRoot::Local(_) => return Touched::ANYTHING,
             }
         }
-        Touched { shared: procedure.changes_anything, ..touched }
+        Touched { shared: procedure.changes_anything, ..footprint }
     }
 
-    fn add_symbols(&self, touched: &mut Touched, symbols: &[SymbolId]) {
-        symbols.iter().for_each(|&symbol| touched.roots |= root_bit(&self.variables.root(symbol)));
+    fn add_symbols(&self, footprint: &mut Touched, symbols: &[SymbolId]) {
+        symbols.iter().for_each(|&symbol| footprint.roots |= root_bit(&self.variables.root(symbol)));
     }
 }

@@ -39,11 +39,23 @@ impl<'t> UnknownValues<'t> {
         self.locations.borrow_mut().entry(statement).or_insert_with(new).clone()
     }
 
-    /// Creates an unknown value. `shown` is its name in messages.
-    pub(crate) fn value(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
+    /// Creates an unknown value. `display_name` is its name in messages.
+    pub(crate) fn value(
+        &self,
+        display_name: impl Into<Arc<str>>,
+        location: SourceLocation,
+        type_: Type,
+        rank: u8,
+    ) -> Formula {
         let number = self.count.get() + 1;
         self.count.set(number);
-        Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
+        Formula::new(Kind::Unknown(Arc::new(Unknown {
+            number,
+            shown: display_name.into(),
+            place: location,
+            type_,
+            rank,
+        })))
     }
 
     /// Creates an unknown logical value that is not shown to the user.
@@ -73,8 +85,8 @@ impl<'t> UnknownValues<'t> {
     /// Returns a function that replaces each value that a statement changes with an unknown value. Equal values get the
     /// same unknown value.
     pub(crate) fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
-        let mut known: FxHashMap<Formula, Formula> = FxHashMap::default();
-        move |node| known.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
+        let mut cache: FxHashMap<Formula, Formula> = FxHashMap::default();
+        move |node| cache.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
     }
 
     /// Replaces every reference to a variable, or to a part of it, with an unknown value.

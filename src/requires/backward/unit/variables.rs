@@ -72,8 +72,8 @@ impl<'u> UnitVariables<'u> {
     }
 
     fn find_root(&self, symbol: SymbolId) -> VariableRoot {
-        if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
-            return VariableRoot::Dummy(at as u32);
+        if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
+            return VariableRoot::Dummy(position as u32);
         }
         if let Some(name) = self.declared.global_name(self.tree, self.resolved, symbol) {
             return VariableRoot::Global(Arc::from(name));
@@ -91,7 +91,7 @@ impl<'u> UnitVariables<'u> {
     /// Returns the symbol of a dummy argument or a local variable.
     pub(crate) fn symbol_of(&self, root: &VariableRoot) -> Option<SymbolId> {
         match root {
-            VariableRoot::Dummy(at) => *self.dummies.get(*at as usize)?,
+            VariableRoot::Dummy(position) => *self.dummies.get(*position as usize)?,
             VariableRoot::Local(symbol) => Some(SymbolId::from_raw(*symbol)),
             VariableRoot::Global(_) | VariableRoot::Host(..) => None,
         }

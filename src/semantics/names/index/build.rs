@@ -24,8 +24,8 @@ impl ModuleIndex {
     /// Builds the index of these modules. If several modules have the same name, the build's `targets` decide which is
     /// used.
     pub fn with_targets(summaries: Vec<ModuleSummary>, targets: Option<Arc<dyn BuildTargets>>) -> Self {
-        let own = build(None, summaries, targets);
-        ModuleIndex { base: None, own: Arc::new(own), user: PathBuf::new() }
+        let layer = build(None, summaries, targets);
+        ModuleIndex { base: None, own: Arc::new(layer), user: PathBuf::new() }
     }
 
     /// Returns this index as the file `user` sees it. The file's own modules form a second layer and hide other modules
@@ -36,8 +36,8 @@ impl ModuleIndex {
             return ModuleIndex { user, ..self.clone() };
         }
         let base = Arc::clone(&self.own);
-        let own = build(Some(&base), summaries, None);
-        ModuleIndex { base: Some(base), own: Arc::new(own), user }
+        let layer = build(Some(&base), summaries, None);
+        ModuleIndex { base: Some(base), own: Arc::new(layer), user }
     }
 }
 
@@ -62,17 +62,17 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Optio
         let tied = members.into_iter().map(|member| layer.first_module + member as u32).collect();
         layer.modules.push(ModuleEntry { tied, ..entry });
     }
-    for (at, summary) in summaries.iter().enumerate() {
-        link(base, &mut layer, at, summary);
+    for (position, summary) in summaries.iter().enumerate() {
+        link(base, &mut layer, position, summary);
     }
     let mut copies = ModuleCopies::default();
-    for at in dependency_order(&mut layer) {
-        match summaries.get(at) {
+    for position in dependency_order(&mut layer) {
+        match summaries.get(position) {
             Some(summary) => {
-                resolve_module(base, &mut layer, at, summary);
-                copies.record(layer.first_module + at as u32, &layer.modules[at], summary.fingerprint);
+                resolve_module(base, &mut layer, position, summary);
+                copies.record(layer.first_module + position as u32, &layer.modules[position], summary.fingerprint);
             }
-            None => resolve_tie(&mut layer, at, &mut copies),
+            None => resolve_tie(&mut layer, position, &mut copies),
         }
     }
     layer
@@ -81,28 +81,28 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Optio
 /// Moves the external functions of a summary into a layer.
 fn enter_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
     for function in std::mem::take(&mut summary.external_functions) {
-        let known = layer.external_functions.entry(function.name);
-        let of_first = || ExternalFile {
+        let entry = layer.external_functions.entry(function.name);
+        let first_definition = || ExternalFile {
             fingerprint: function.fingerprint,
             file: (!function.has_side_effects).then(|| summary.file.clone()),
         };
         // Identical copies of a function count as one.
-        let another = |first: &mut ExternalFile| {
+        let add_duplicate = |first: &mut ExternalFile| {
             if first.fingerprint != function.fingerprint {
                 first.file = None;
             }
         };
-        known.and_modify(another).or_insert_with(of_first);
+        entry.and_modify(add_duplicate).or_insert_with(first_definition);
     }
 }
 
 /// Finds the modules that a module uses, and the host of a submodule.
-fn link(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSummary) {
-    let (tables, entry) = (Tables { base, own: layer }, &layer.modules[at]);
+fn link(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
+    let (tables, entry) = (Tables { base, own: layer }, &layer.modules[position]);
     let targets: Vec<UseTarget> =
         entry.uses.iter().map(|(declared, _)| tables.target(&declared.module, &entry.file)).collect();
     let host = summary.host.as_deref().map(|host| tables.module_named(host, &entry.file));
-    let entry = &mut layer.modules[at];
+    let entry = &mut layer.modules[position];
     for (slot, target) in entry.uses.iter_mut().zip(targets) {
         slot.1 = target;
     }
@@ -122,8 +122,8 @@ struct ModuleCopies {
 impl ModuleCopies {
     /// Assigns a module to its set of identical copies. The modules that it uses must already have been recorded.
     fn record(&mut self, id: u32, entry: &ModuleEntry, fingerprint: u64) {
-        let used = entry.uses.iter().filter_map(|(_, target)| target.module()).chain(entry.host);
-        let content = (fingerprint, used.map(|used| self.representative(used)).collect());
+        let used_modules = entry.uses.iter().filter_map(|(_, target)| target.module()).chain(entry.host);
+        let content = (fingerprint, used_modules.map(|module| self.representative(module)).collect());
         let representative = *self.by_content.entry(content).or_insert(id);
         self.representatives.insert(id, representative);
     }
@@ -136,36 +136,36 @@ impl ModuleCopies {
 /// Computes the exports of a tie: a stand-in for several equally near modules with the same name. These modules must be
 /// resolved already. If they are all copies, the tie has all the exports of one copy. Otherwise it exports only the
 /// variables and constants on which they agree.
-fn resolve_tie(layer: &mut Layer, at: usize, copies: &mut ModuleCopies) {
-    let tied = layer.modules[at].tied.clone();
+fn resolve_tie(layer: &mut Layer, position: usize, copies: &mut ModuleCopies) {
+    let tied = layer.modules[position].tied.clone();
     let members: Vec<&ModuleEntry> = tied.iter().map(|id| &layer.modules[(id - layer.first_module) as usize]).collect();
     let representative = copies.representative(tied[0]);
     if tied.iter().all(|&member| copies.representative(member) == representative) {
-        copies.representatives.insert(layer.first_module + at as u32, representative);
+        copies.representatives.insert(layer.first_module + position as u32, representative);
         let file = members[0].file.clone();
-        let tie = &mut layer.modules[at];
+        let tie = &mut layer.modules[position];
         tie.uses = vec![(DeclaredUse::of_all(tie.name.clone()), UseTarget::Module(tied[0]))];
         (tie.host, tie.file, tie.is_open) = (Some(tied[0]), file, false);
         return;
     }
     let is_agreed = |symbol: &&SharedSymbol| members.iter().all(|member| exports_same_data(member, symbol));
     let symbols: Vec<SharedSymbol> = members[0].symbols.iter().filter(is_agreed).cloned().collect();
-    let tie = &mut layer.modules[at];
-    tie.by_name = symbols.iter().zip(0..).map(|(symbol, at)| (symbol.name.clone(), at)).collect();
+    let tie = &mut layer.modules[position];
+    tie.by_name = symbols.iter().zip(0..).map(|(symbol, index)| (symbol.name.clone(), index)).collect();
     tie.symbols = symbols;
 }
 
 /// Returns whether a module exports a variable or named constant with the name and the declaration of `symbol`.
 fn exports_same_data(module: &ModuleEntry, symbol: &SharedSymbol) -> bool {
-    let own = module.by_name.get(&symbol.name).map(|&at| &module.symbols[at as usize]);
-    let Some(own) = own.filter(|own| module.access.is_public(&own.name)) else { return false };
-    let (left, right) = (&own.facts, &symbol.facts);
+    let own_symbol = module.by_name.get(&symbol.name).map(|&index| &module.symbols[index as usize]);
+    let Some(export) = own_symbol.filter(|candidate| module.access.is_public(&candidate.name)) else { return false };
+    let (left, right) = (&export.facts, &symbol.facts);
     let is_same_kind = match (&left.kind, &right.kind) {
         (SymbolKind::Parameter(left), SymbolKind::Parameter(right)) => left == right,
         kinds => matches!(kinds, (SymbolKind::Variable, SymbolKind::Variable)),
     };
     is_same_kind
-        && own.properties == symbol.properties
+        && export.properties == symbol.properties
         && (left.type_, &left.shape, &left.elements) == (right.type_, &right.shape, &right.elements)
 }
 
@@ -182,7 +182,7 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
         SharedSymbol { name: declared.name.clone(), facts, properties: declared.properties }
     });
     let symbols: Vec<SharedSymbol> = symbols.collect();
-    let by_name = symbols.iter().zip(0..).map(|(symbol, at)| (symbol.name.clone(), at)).collect();
+    let by_name = symbols.iter().zip(0..).map(|(symbol, index)| (symbol.name.clone(), index)).collect();
     let uses = std::mem::take(&mut summary.uses).into_iter().map(|declared| (declared, UseTarget::Missing));
     ModuleEntry {
         name: summary.name.clone(),
@@ -208,12 +208,12 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     for _ in &layer.modules {
         graph.add_node(());
     }
-    let own = |id: u32| id.checked_sub(layer.first_module).map(|at| NodeIndex::new(at as usize));
-    for (at, entry) in layer.modules.iter().enumerate() {
-        let used = entry.uses.iter().filter_map(|(_, target)| target.module());
-        for id in used.chain(entry.host).chain(entry.tied.iter().copied()) {
-            if let Some(node) = own(id) {
-                graph.update_edge(NodeIndex::new(at), node, ());
+    let node_of = |id: u32| id.checked_sub(layer.first_module).map(|position| NodeIndex::new(position as usize));
+    for (position, entry) in layer.modules.iter().enumerate() {
+        let used_modules = entry.uses.iter().filter_map(|(_, target)| target.module());
+        for id in used_modules.chain(entry.host).chain(entry.tied.iter().copied()) {
+            if let Some(node) = node_of(id) {
+                graph.update_edge(NodeIndex::new(position), node, ());
             }
         }
     }
@@ -230,30 +230,30 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
 /// Records a shortest cycle of USE statements through the first module of a strongly connected component.
 fn record_cycle(layer: &mut Layer, members: &[usize]) {
     let Some(&first) = members.first() else { return };
-    let inside: FxHashSet<usize> = members.iter().copied().collect();
+    let member_set: FxHashSet<usize> = members.iter().copied().collect();
     let mut came_from: FxHashMap<usize, usize> = FxHashMap::default();
     let mut queue = std::collections::VecDeque::from([first]);
     let mut closing = None;
-    'search: while let Some(at) = queue.pop_front() {
-        for (_, target) in &layer.modules[at].uses {
+    'search: while let Some(current) = queue.pop_front() {
+        for (_, target) in &layer.modules[current].uses {
             let UseTarget::Module(id) = target else { continue };
             let Some(next) = id.checked_sub(layer.first_module).map(|next| next as usize) else { continue };
             if next == first {
-                closing = Some(at);
+                closing = Some(current);
                 break 'search;
             }
-            if inside.contains(&next) && !came_from.contains_key(&next) {
-                came_from.insert(next, at);
+            if member_set.contains(&next) && !came_from.contains_key(&next) {
+                came_from.insert(next, current);
                 queue.push_back(next);
             }
         }
     }
-    let Some(mut at) = closing else { return };
+    let Some(mut current) = closing else { return };
     let mut cycle = vec![first];
-    while at != first {
-        cycle.push(at);
-        match came_from.get(&at) {
-            Some(&before) => at = before,
+    while current != first {
+        cycle.push(current);
+        match came_from.get(&current) {
+            Some(&before) => current = before,
             None => break,
         }
     }
@@ -268,23 +268,23 @@ fn record_cycle(layer: &mut Layer, members: &[usize]) {
 }
 
 /// Resolves the symbols and types of a module. The modules that it uses must already be resolved.
-fn resolve_module(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSummary) {
+fn resolve_module(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
     for &index in &summary.order {
         let Some(declared) = summary.symbols.get(index as usize) else { continue };
-        let current = layer.modules[at].symbols.get(index as usize).map(|symbol| &symbol.facts.kind);
+        let current = layer.modules[position].symbols.get(index as usize).map(|symbol| &symbol.facts.kind);
         // Each specific procedure mentions its generic name, but the generic name has no dependencies.
         if matches!(current, Some(SymbolKind::Generic { .. })) {
             continue;
         }
-        let view = ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + at as u32 };
+        let view = ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + position as u32 };
         let facts = facts(declared, &view);
-        if let Some(symbol) = layer.modules[at].symbols.get_mut(index as usize) {
+        if let Some(symbol) = layer.modules[position].symbols.get_mut(index as usize) {
             symbol.facts = facts;
         }
     }
-    let first_type = (layer.modules[at].types_from - layer.first_type) as usize;
+    let first_type = (layer.modules[position].types_from - layer.first_type) as usize;
     for (offset, declared) in summary.types.iter().enumerate() {
-        let table = resolve_type_in(base, layer, at, declared);
+        let table = resolve_type_in(base, layer, position, declared);
         layer.types[first_type + offset] = table;
     }
 }
@@ -292,13 +292,13 @@ fn resolve_module(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &
 fn resolve_type_in(
     base: Option<&Layer>,
     layer: &Layer,
-    at: usize,
+    position: usize,
     declared: &DeclaredDerivedType<String>,
 ) -> DerivedTypeTable {
     resolve_derived_type(
         declared,
-        layer.modules.get(at).map(|module| module.name.as_str()),
-        &ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + at as u32 },
+        layer.modules.get(position).map(|module| module.name.as_str()),
+        &ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + position as u32 },
     )
 }
 

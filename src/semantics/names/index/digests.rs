@@ -46,13 +46,13 @@ impl ModuleIndex {
     }
 
     fn add_module(&self, module: &ModuleEntry, digests: &mut FactDigests) {
-        let identity = |id: u32| self.tables().module(id).map(|other| (&other.name, &other.file, other.tied.len()));
+        let identity = |id: u32| self.tables().module(id).map(|entry| (&entry.name, &entry.file, entry.tied.len()));
         let target = |target: UseTarget| target.module().map(identity);
-        let own = (&module.name, &module.file, module.tied.iter().map(|&id| identity(id)).collect::<Vec<_>>());
+        let own_identity = (&module.name, &module.file, module.tied.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         // The order of the USE statements counts only among those that may supply the same name.
         let (mut unrestricted, mut suppliers) = (Vec::new(), FxHashMap::<&str, u32>::default());
-        for (declared, used) in &module.uses {
-            let source = (&own, &declared.module, target(*used), unrestricted.len());
+        for (declared, use_target) in &module.uses {
+            let source = (&own_identity, &declared.module, target(*use_target), unrestricted.len());
             for (local, remote) in &declared.remote_of {
                 let rank = *suppliers.entry(local).and_modify(|rank| *rank += 1).or_default();
                 let is_public = module.access.is_public(local);
@@ -61,16 +61,23 @@ impl ModuleIndex {
             }
             if !declared.only {
                 declared.renamed.iter().for_each(|remote| digests.add(key(remote), &source));
-                unrestricted.push((&declared.module, target(*used)));
+                unrestricted.push((&declared.module, target(*use_target)));
             }
         }
-        digests.add(uses_key(module), &(&own, Vec::from_iter(module.uses.iter().map(|(_, used)| target(*used)))));
+        digests.add(
+            uses_key(module),
+            &(&own_identity, Vec::from_iter(module.uses.iter().map(|(_, use_target)| target(*use_target)))),
+        );
         let cycle = (&module.cycle, module.cycle_members.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         let (host, is_private) = (module.host.map(identity), module.access.default_private);
-        digests.add(module.key, &(&own, host, unrestricted, is_private, module.is_open, cycle));
-        module.access.private.iter().for_each(|(name, is_private)| digests.add(key(name), &(&own, is_private)));
+        digests.add(module.key, &(&own_identity, host, unrestricted, is_private, module.is_open, cycle));
+        module
+            .access
+            .private
+            .iter()
+            .for_each(|(name, is_private)| digests.add(key(name), &(&own_identity, is_private)));
         for SharedSymbol { name, facts, properties } in &module.symbols {
-            digests.add(key(name), &(&own, facts, properties));
+            digests.add(key(name), &(&own_identity, facts, properties));
         }
     }
 }

@@ -167,7 +167,7 @@ pub(super) struct Tables<'a> {
 impl<'a> Tables<'a> {
     fn module(self, id: u32) -> Option<&'a ModuleEntry> {
         let entry = match id.checked_sub(self.own.first_module) {
-            Some(at) => self.own.modules.get(at as usize),
+            Some(position) => self.own.modules.get(position as usize),
             None => self.base?.modules.get(id as usize),
         };
         entry.inspect(|entry| entry.key.record())
@@ -209,8 +209,8 @@ impl<'a> Tables<'a> {
             if host_view {
                 private_import_key(entry, name).record();
             }
-            let own = entry.by_name.get(name).and_then(|&at| entry.symbols.get(at as usize));
-            visit(NameSource::Module { id, own, is_open: entry.is_open })?;
+            let own_symbol = entry.by_name.get(name).and_then(|&index| entry.symbols.get(index as usize));
+            visit(NameSource::Module { id, own: own_symbol, is_open: entry.is_open })?;
             // The last pushed is visited first: a module's USE statements in order, then the host.
             pending.extend(entry.host.filter(|_| host_view).map(|host| (host, name, true)));
             for (declared, target) in entry.uses.iter().rev() {
@@ -219,7 +219,7 @@ impl<'a> Tables<'a> {
                     key(remote).record();
                 }
                 match target {
-                    UseTarget::Module(used) => pending.push((*used, remote, false)),
+                    UseTarget::Module(used_module) => pending.push((*used_module, remote, false)),
                     UseTarget::External(external) => visit(NameSource::External(external, remote, &declared.module))?,
                     UseTarget::Missing => visit(NameSource::Missing(&declared.module))?,
                 }
@@ -233,19 +233,21 @@ impl<'a> Tables<'a> {
     fn find(self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
         let mut doubtful = false;
         let mut external = None;
-        let found = self.visit_sources(module, name, host_view, |source| {
+        let outcome = self.visit_sources(module, name, host_view, |source| {
             match source {
-                NameSource::Module { id, own: Some(own), .. } => return ControlFlow::Break(LookUp::Symbol(id, own)),
+                NameSource::Module { id, own: Some(symbol), .. } => {
+                    return ControlFlow::Break(LookUp::Symbol(id, symbol));
+                }
                 NameSource::Module { own: None, is_open, .. } => doubtful |= is_open,
-                NameSource::External(known, ..) if known.declares_anything() => doubtful = true,
-                NameSource::External(known, remote, _) if known.may_declare(remote) => external = Some(remote),
+                NameSource::External(library, ..) if library.declares_anything() => doubtful = true,
+                NameSource::External(library, remote, _) if library.may_declare(remote) => external = Some(remote),
                 NameSource::External(..) => {}
                 NameSource::Missing(_) => doubtful = true,
             }
             ControlFlow::Continue(())
         });
-        match (found, external) {
-            (ControlFlow::Break(found), _) => found,
+        match (outcome, external) {
+            (ControlFlow::Break(lookup), _) => lookup,
             (_, Some(name)) => LookUp::External(external_constant(name)),
             _ if doubtful => LookUp::Doubtful,
             _ => LookUp::Absent,
@@ -278,18 +280,18 @@ impl ModuleIndex {
 
     /// Returns the missing module, if any, from which `module` may import `name`.
     pub(super) fn missing_source_of<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
-        let found = self.tables().visit_sources(module, name, false, |source| match source {
+        let outcome = self.tables().visit_sources(module, name, false, |source| match source {
             NameSource::Missing(module) => ControlFlow::Break(module),
-            NameSource::External(known, _, module) if known.declares_anything() => ControlFlow::Break(module),
+            NameSource::External(library, _, module) if library.declares_anything() => ControlFlow::Break(module),
             NameSource::External(..) | NameSource::Module { .. } => ControlFlow::Continue(()),
         });
-        found.break_value()
+        outcome.break_value()
     }
 
     /// Returns a derived type of a module.
     pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         let table = match id.raw().checked_sub(self.own.first_type) {
-            Some(at) => self.own.types.get(at as usize),
+            Some(position) => self.own.types.get(position as usize),
             None => self.base.as_ref()?.types.get(id.index()),
         };
         table.inspect(|table| key(&table.name).record())
@@ -327,14 +329,17 @@ impl ModuleIndex {
         self.tables().module(id).map(|entry| entry.name.as_str())
     }
 
-    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used` and `user` is its
+    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used_module` and `user` is its
     /// alphabetically first module. The cycle may pass through modules of other files.
-    pub(super) fn cycle(&self, user: &str, used: &str) -> Option<&str> {
-        [user, used].map(key).into_iter().for_each(FactKey::record);
+    pub(super) fn cycle(&self, user: &str, used_module: &str) -> Option<&str> {
+        [user, used_module].map(key).into_iter().for_each(FactKey::record);
         [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
-            let at = |name: &str| layer.names.find(name, &self.user);
-            let entry = layer.modules.get((at(user)? - layer.first_module) as usize)?;
-            entry.cycle.as_deref().filter(|_| at(used).is_some_and(|used| entry.cycle_members.contains(&used)))
+            let id_of = |name: &str| layer.names.find(name, &self.user);
+            let entry = layer.modules.get((id_of(user)? - layer.first_module) as usize)?;
+            entry
+                .cycle
+                .as_deref()
+                .filter(|_| id_of(used_module).is_some_and(|used_id| entry.cycle_members.contains(&used_id)))
         })
     }
 
@@ -353,8 +358,8 @@ impl ModuleIndex {
             return Vec::new();
         };
         uses_key(entry).record();
-        let used = entry.uses.iter().filter_map(|(_, target)| target.module());
-        let used = used.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str());
-        used.collect()
+        let ids = entry.uses.iter().filter_map(|(_, target)| target.module());
+        let names = ids.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str());
+        names.collect()
     }
 }

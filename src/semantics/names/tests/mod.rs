@@ -52,11 +52,11 @@ impl Case {
         let contains = |statement: &Statement| {
             String::from_utf8_lossy(self.tree.source.texts.bytes(statement.span)).contains(pattern)
         };
-        let found = self.tree.statements.iter_enumerated().rfind(|(_, statement)| contains(statement));
-        let (id, statement) = found.expect("the pattern is in the text");
+        let last_match = self.tree.statements.iter_enumerated().rfind(|(_, statement)| contains(statement));
+        let (id, statement) = last_match.expect("the pattern is in the text");
         match &statement.kind {
             StatementKind::Assignment { value, .. } => (id, value),
-            other => panic!("{other:?} is no assignment"),
+            kind => panic!("{kind:?} is no assignment"),
         }
     }
 
@@ -67,7 +67,7 @@ impl Case {
             camfort_syntax::ExpressionKind::Reference(reference) => {
                 self.resolved.classify(&self.tree, id, reference).to_vec()
             }
-            other => panic!("{other:?} is no reference"),
+            kind => panic!("{kind:?} is no reference"),
         }
     }
 
@@ -127,9 +127,9 @@ fn every_declaration_of_a_shape_makes_an_array() {
         assert_eq!(case.class(&format!("x = {name}")), ARRAY_2, "{name}");
     }
     assert_eq!(case.class("x = f"), PartClass::Scalar);
-    let d = case.symbol("x = d(1)", "d");
-    assert!(d.is_dummy && d.declared.is_some());
-    assert_eq!(d.shape.as_ref().expect("an array").bounds, [Bounds { lower: Some(1), upper: None }]);
+    let dummy = case.symbol("x = d(1)", "d");
+    assert!(dummy.is_dummy && dummy.declared.is_some());
+    assert_eq!(dummy.shape.as_ref().expect("an array").bounds, [Bounds { lower: Some(1), upper: None }]);
     assert!(case.symbol("x = h(1)", "h").in_common && case.symbol("x = cray(1,1)", "cray").equivalenced);
 }
 
@@ -149,10 +149,10 @@ fn bounds_are_evaluated() {
         end",
     );
     let bounds = |name| case.symbol("x = ", name).shape.clone().expect("an array").bounds;
-    let of = |lower, upper| Bounds { lower, upper };
-    assert_eq!(bounds("a"), [of(Some(0), Some(4)), of(Some(-4), Some(8))]);
-    assert_eq!((bounds("v"), bounds("w")), (vec![of(Some(2), None)], vec![of(Some(1), None)]));
-    assert_eq!((bounds("c"), bounds("t")), (vec![of(None, None)], vec![of(Some(1), Some(3))]));
+    let dimension = |lower, upper| Bounds { lower, upper };
+    assert_eq!(bounds("a"), [dimension(Some(0), Some(4)), dimension(Some(-4), Some(8))]);
+    assert_eq!((bounds("v"), bounds("w")), (vec![dimension(Some(2), None)], vec![dimension(Some(1), None)]));
+    assert_eq!((bounds("c"), bounds("t")), (vec![dimension(None, None)], vec![dimension(Some(1), Some(3))]));
     assert_eq!(case.value("k = size(a)"), Some(65));
     assert_eq!(case.value("k = ubound"), Some(12));
     assert_eq!(case.value("k = t(2)"), Some(8));
@@ -207,8 +207,8 @@ fn an_undeclared_name_assigned_with_parentheses_is_an_array() {
     );
     assert_eq!(case.class("y = u(1, 2)"), ARRAY_2);
     assert_eq!((case.class("y = v"), case.class("y = w")), (ARRAY_1, ARRAY_1));
-    let u = case.symbol("y = u(1, 2)", "u");
-    assert!(u.declared.is_none() && u.shape.is_some() && matches!(u.kind, SymbolKind::Variable));
+    let array = case.symbol("y = u(1, 2)", "u");
+    assert!(array.declared.is_none() && array.shape.is_some() && matches!(array.kind, SymbolKind::Variable));
 }
 
 #[test]
@@ -293,7 +293,7 @@ fn components_follow_types_inheritance_and_modules() {
     assert_eq!(case.classes("x = c%z"), [PartClass::Scalar, PartClass::Scalar, PartClass::Scalar]);
     assert_eq!(case.classes("x = e%a"), [PartClass::Scalar, PartClass::Unknown]);
     let id = case.symbol("x = c%grid", "c").type_.and_then(|type_| type_.derived()).expect("a type");
-    let grid = case.resolved.component(id, "grid").and_then(|it| it.shape.clone()).expect("an array");
+    let grid = case.resolved.component(id, "grid").and_then(|component| component.shape.clone()).expect("an array");
     assert_eq!(grid.bounds[1], Bounds { lower: Some(0), upper: Some(3) });
 }
 

@@ -30,8 +30,12 @@ fn modules_resolve_in_any_order_of_files() {
         assert_eq!((case.class("x = f("), case.class("x = field")), (ARRAY_1, PartClass::Function));
         assert!(case.symbol("x = f(", "f").use_associated && case.notes().is_empty());
     }
-    let only = among(&[SIZES, CHAIN], "program p\nuse chain, only: twice\nk1 = twice; k2 = h; k3 = width\nend");
-    assert_eq!((only.value("k1"), only.value("k2"), only.value("k3")), (Some(4), None, None));
+    let only_list_case =
+        among(&[SIZES, CHAIN], "program p\nuse chain, only: twice\nk1 = twice; k2 = h; k3 = width\nend");
+    assert_eq!(
+        (only_list_case.value("k1"), only_list_case.value("k2"), only_list_case.value("k3")),
+        (Some(4), None, None)
+    );
 }
 
 #[test]
@@ -74,22 +78,22 @@ fn missing_modules_are_noted_once_and_make_names_doubtful() {
 
 #[test]
 fn module_cycles_are_cut_and_recorded_once() {
-    let (one, two) = (
+    let (first_module, two) = (
         "module ring_one; use ring_two; integer, parameter :: n1 = n2 + 1, m1 = 5; end module",
         "module ring_two; use ring_one; integer, parameter :: n2 = n1 + 1, m2 = 6; end module",
     );
     let text = "program p; use ring_one
         k1 = n1; k2 = n2; k3 = m1; k4 = m2
         end";
-    let case = among(&[one, two], text);
+    let case = among(&[first_module, two], text);
     assert_eq!((case.value("k1"), case.value("k2")), (None, None));
     assert_eq!((case.value("k3"), case.value("k4")), (Some(5), Some(6)));
     assert!(case.notes().is_empty());
     let cycle = NameNote::CircularUse("ring_one -> ring_two -> ring_one".into());
-    assert_eq!(among(&[one, two], one).notes(), [&cycle]);
-    assert!(among(&[one, two], two).notes().is_empty());
-    let itself = "module me; use me; end module";
-    assert_eq!(among(&[itself], itself).notes(), [&NameNote::CircularUse("me -> me".into())]);
+    assert_eq!(among(&[first_module, two], first_module).notes(), [&cycle]);
+    assert!(among(&[first_module, two], two).notes().is_empty());
+    let self_use = "module me; use me; end module";
+    assert_eq!(among(&[self_use], self_use).notes(), [&NameNote::CircularUse("me -> me".into())]);
 }
 
 #[test]
@@ -119,8 +123,8 @@ fn submodules_see_private_names_of_their_ancestors() {
     let k = case.symbol("x = a(", "k");
     assert!(k.is_dummy && k.intent == Some(camfort_syntax::Intent::In));
     assert_eq!(among(&[leaf, child, parent], leaf).value("j = "), Some(7));
-    let alone = among(&[], leaf);
-    assert_eq!(alone.notes(), [&NameNote::ModuleNotFound("tree:branch".into())]);
+    let orphan_case = among(&[], leaf);
+    assert_eq!(orphan_case.notes(), [&NameNote::ModuleNotFound("tree:branch".into())]);
 }
 
 #[test]

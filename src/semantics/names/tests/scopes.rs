@@ -26,9 +26,9 @@ fn associate_names_have_the_shape_of_their_selectors() {
     assert_eq!((case.class("y = a"), case.class("x = a(1, 1)")), (PartClass::Scalar, ARRAY_2));
     assert_eq!(case.classes("x = p(1)%v"), [ARRAY_1, ARRAY_1]);
     assert_eq!(case.class("z = p"), ARRAY_1);
-    let whole = case.symbol("x = whole", "whole");
-    assert_eq!(whole.shape.as_ref().map(|shape| shape.bounds[1].lower), Some(Some(0)));
-    assert!(matches!(whole.kind, SymbolKind::AssociateName { whole: Some(_), index: 1, .. }));
+    let whole_array = case.symbol("x = whole", "whole");
+    assert_eq!(whole_array.shape.as_ref().map(|shape| shape.bounds[1].lower), Some(Some(0)));
+    assert!(matches!(whole_array.kind, SymbolKind::AssociateName { whole: Some(_), index: 1, .. }));
 }
 
 #[test]
@@ -124,10 +124,10 @@ fn implicit_rules_hold_per_scope_and_pass_to_contained_ones() {
     );
     let y = case.symbol("x = y", "y").type_.expect("a type");
     assert_eq!((y.base, y.kind), (BaseType::Real, Some(8)));
-    assert_eq!(case.symbol("k = l", "l").type_.map(|it| it.base), Some(BaseType::Logical));
-    assert_eq!(case.symbol("k = l", "k").type_.map(|it| it.base), Some(BaseType::Integer));
-    assert_eq!(case.symbol("x2 = y2", "x2").type_.map(|it| it.base), Some(BaseType::Integer));
-    assert_eq!(case.symbol("x2 = y2", "y2").type_.and_then(|it| it.kind), Some(8));
+    assert_eq!(case.symbol("k = l", "l").type_.map(|symbol_type| symbol_type.base), Some(BaseType::Logical));
+    assert_eq!(case.symbol("k = l", "k").type_.map(|symbol_type| symbol_type.base), Some(BaseType::Integer));
+    assert_eq!(case.symbol("x2 = y2", "x2").type_.map(|symbol_type| symbol_type.base), Some(BaseType::Integer));
+    assert_eq!(case.symbol("x2 = y2", "y2").type_.and_then(|symbol_type| symbol_type.kind), Some(8));
     assert_eq!(case.symbol("a = b", "b").type_, None);
     assert_eq!(case.class("a = unseen"), PartClass::Unknown);
 }
@@ -151,18 +151,18 @@ fn names_of_scopes_that_nest_deeply_are_found() {
     text.extend(ends.into_iter().rev().flat_map(|end| [end, "y = x0 + x1 + x2 + x3 + x4 + x5 + x6\n"]));
     let case = case(&(text + "end\nend\n"));
     let resolved = &case.resolved;
-    let mut found = 0;
+    let mut resolved_count = 0;
     for scope in resolved.scopes.all.indices() {
         for name in (0..7).map(|number| case.tree.names.get(&format!("x{number}")).expect("a name")) {
-            let mut at = Some(scope);
+            let mut next_scope = Some(scope);
             let mut expected = None;
-            while let (Some(id), None) = (at, expected) {
+            while let (Some(id), None) = (next_scope, expected) {
                 expected = resolved.maps[id].get(&name).copied();
-                at = resolved.scope_seen_from(id, name);
+                next_scope = resolved.scope_seen_from(id, name);
             }
             assert_eq!(resolved.find(scope, name), expected);
-            found += usize::from(expected.is_some());
+            resolved_count += usize::from(expected.is_some());
         }
     }
-    assert!(found > 300, "{found}");
+    assert!(resolved_count > 300, "{resolved_count}");
 }

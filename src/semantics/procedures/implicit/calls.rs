@@ -24,7 +24,8 @@ use crate::procedures::FileProcedures;
 /// Returns the implicit calls of a file.
 pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
     let (tree, resolved) = (file.tree, file.resolved);
-    let has_cray_pointers = tree.statements.iter().any(|it| matches!(it.kind, StatementKind::CrayPointer(_)));
+    let has_cray_pointers =
+        tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::CrayPointer(_)));
     let mut finder = CallFinder {
         tree,
         resolved,
@@ -52,10 +53,10 @@ impl<'t> CallFinder<'t> {
     /// INTENT(OUT) arguments, and every exit of a procedure or BLOCK construct for its unsaved local variables.
     fn scope_finalisations(&mut self) -> Vec<StatementId> {
         let (tree, resolved) = (self.tree, self.resolved);
-        let (mut found, mut scopes) = (Vec::new(), FxHashSet::default());
+        let (mut statements, mut scopes) = (Vec::new(), FxHashSet::default());
         for variable in resolved.symbols().filter(|symbol| matches!(symbol.kind, SymbolKind::Variable)) {
-            let is_kept = variable.is_pointer || variable.is_saved || variable.use_associated;
-            if is_kept
+            let outlives_scope = variable.is_pointer || variable.is_saved || variable.use_associated;
+            if outlives_scope
                 || variable.is_dummy && variable.intent != Some(Intent::Out)
                 || !self.is_finalised(variable.type_)
             {
@@ -73,7 +74,7 @@ impl<'t> CallFinder<'t> {
                 | ScopeKind::Type(_) => continue,
             };
             if variable.is_dummy {
-                found.push(first);
+                statements.push(first);
             } else if scopes.insert(variable.scope) {
                 let is_block = matches!(resolved.scope_kind(variable.scope), ScopeKind::Block(_));
                 let may_leave = |id: &StatementId| {
@@ -82,10 +83,10 @@ impl<'t> CallFinder<'t> {
                     tree.unit_of[*id] == tree.unit_of[first]
                         && (matches!(kind, StatementKind::Return(_)) || may_leave_block)
                 };
-                found.extend((first.index()..last.index()).map(StatementId::new).filter(may_leave).chain([last]));
+                statements.extend((first.index()..last.index()).map(StatementId::new).filter(may_leave).chain([last]));
             }
         }
-        found
+        statements
     }
 
     /// Returns whether the operations, the assignment or the variables of a statement cause an implicit call.
@@ -153,21 +154,21 @@ impl<'t> CallFinder<'t> {
             return !items.is_empty() && names.any(|name| self.has_impure_overload(id, &name, &items));
         }
         if access == Access::Called && tree.names.text(first) == "move_alloc" {
-            let mut moved = reference.arguments().filter_map(|argument| as_reference(argument.expression()?));
-            return moved.any(|variable| self.is_finalised(resolved.type_of(tree, id, variable)));
+            let mut arguments = reference.arguments().filter_map(|argument| as_reference(argument.expression()?));
+            return arguments.any(|variable| self.is_finalised(resolved.type_of(tree, id, variable)));
         }
         access == Access::Deallocated && self.is_finalised(type_())
     }
 
     /// Returns the derived types of the references in an expression, with the types that they contain.
     fn operand_types(&mut self, id: StatementId, expression: &Expression) -> BTreeSet<TypeId> {
-        let mut found = BTreeSet::new();
+        let mut types = BTreeSet::new();
         walk_subexpressions(expression, &mut |operand| {
             if let ExpressionKind::Reference(reference) = &operand.kind {
-                found.extend(self.contained_types(self.resolved.type_of(self.tree, id, reference)).iter().copied());
+                types.extend(self.contained_types(self.resolved.type_of(self.tree, id, reference)).iter().copied());
             }
         });
-        found
+        types
     }
 
     /// Returns whether a generic interface or a generic binding with this name may invoke an impure procedure.

@@ -16,7 +16,7 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
     let tree = file.tree;
     let is_conditional = |comment: &&Comment| is_conditional_line(tree.source.texts.bytes(comment.span));
     let lines: Vec<&Comment> = tree.source.comments.iter().filter(is_conditional).collect();
-    let (mut found, mut previous) = (Vec::new(), StatementId::default());
+    let (mut placed_effects, mut previous) = (Vec::new(), StatementId::default());
     for group in lines.chunk_by(|line, next| line.statements_before == next.statements_before) {
         let next = StatementId::from_raw(group[0].statements_before);
         if next.index() == 0 || next.index() >= tree.statements.len() {
@@ -26,18 +26,18 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
         let mut lines = ConditionalLines { file, fragment: &fragment, next, effects: Vec::new() };
         fragment.statements.iter().skip(1).for_each(|statement| lines.statement(statement));
         // The lines may continue the previous statement, or end a branch that makes ordinary statements conditional.
-        let ends_branch = |it: &Statement| {
-            matches!(it.kind, StatementKind::Else(_) | StatementKind::ElseIf(..) | StatementKind::End { .. })
+        let ends_branch = |statement: &Statement| {
+            matches!(statement.kind, StatementKind::Else(_) | StatementKind::ElseIf(..) | StatementKind::End { .. })
         };
         if group.iter().any(|line| !line.own_line) {
             lines.effects.extend(file.named_changes(next - 1..next));
         } else if fragment.statements.iter().any(ends_branch) && tree.unit_of[previous] == tree.unit_of[next] {
             lines.effects.extend(file.named_changes(previous..next));
         }
-        found.extend(lines.effects.into_iter().map(|effect| (file.reached_before(next), effect)));
+        placed_effects.extend(lines.effects.into_iter().map(|effect| (file.reached_before(next), effect)));
         previous = next;
     }
-    found
+    placed_effects
 }
 
 /// Parses conditional lines. The result starts with an additional CONTINUE, so that the lines are executable code.
@@ -94,8 +94,8 @@ impl ConditionalLines<'_, '_> {
             } else if self.calls_procedure(reference, access) {
                 self.effects.push(ImplicitEffect::Call);
                 for argument in reference.arguments().filter_map(|argument| argument.expression()) {
-                    if let ExpressionKind::Reference(passed) = &argument.kind {
-                        self.define(passed, Access::Argument);
+                    if let ExpressionKind::Reference(actual) = &argument.kind {
+                        self.define(actual, Access::Argument);
                     }
                 }
                 if reference.parts.len() > 1 {

@@ -19,7 +19,7 @@ const MAX_DEPTH: usize = 32;
 /// Returns the effects at the start and at the end of each construct of a file.
 pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
     let directives = Directives::parse(file.tree);
-    let mut found = Vec::new();
+    let mut placed_effects = Vec::new();
     for region in &directives.regions {
         let mut enclosing = std::iter::successors(region.parent, |&outer| directives.regions[outer].parent);
         if region.statements.is_empty() || limits::reached!(MAX_DEPTH, enclosing.nth(MAX_DEPTH).is_some()) {
@@ -27,36 +27,36 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
         }
         let directive = &directives.all[region.directive];
         let (start, end) = (region.statements.start, file.reached_before(region.statements.end));
-        let mut listed: FxHashMap<SymbolId, &str> = FxHashMap::default();
+        let mut clause_names: FxHashMap<SymbolId, &str> = FxHashMap::default();
         for clause in directive.clauses.iter().filter(|clause| Sharing::from_clause(clause.name).is_some()) {
             for name in listed_names(file.tree, clause) {
                 let Some(symbol) = file.resolved.symbol_at(start, name.name) else { continue };
-                listed.insert(canonical(file.resolved, symbol), clause.name);
+                clause_names.insert(canonical(file.resolved, symbol), clause.name);
                 if matches!(clause.name, "private" | "lastprivate" | "reduction" | "in_reduction") {
-                    found.extend(file.change(symbol, false).map(|change| (start, change)));
+                    placed_effects.extend(file.change(symbol, false).map(|change| (start, change)));
                 }
             }
         }
         let (copies_all, counters) =
             (copies_by_default(&directives, directive), private_counters(file, directive, region));
-        if listed.is_empty() && counters.is_empty() && !copies_all && !is_offloaded(directive) {
+        if clause_names.is_empty() && counters.is_empty() && !copies_all && !is_offloaded(directive) {
             continue;
         }
         for change in file.named_changes(region.statements.clone()) {
             let Some(symbol) = change.variable() else { continue };
-            let is_copy = match listed.get(&symbol).and_then(|name| Sharing::from_clause(name)) {
+            let is_copy = match clause_names.get(&symbol).and_then(|name| Sharing::from_clause(name)) {
                 Some(sharing) => matches!(sharing, Sharing::Private | Sharing::Initialised),
                 None => copies_all || counters.contains(&symbol),
             };
             if is_copy {
-                found.push((end, change));
+                placed_effects.push((end, change));
             } else if is_offloaded(directive) {
                 // The data directives decide whether the host sees the values on the device.
-                found.push((end, ImplicitEffect::Value(symbol)));
+                placed_effects.push((end, ImplicitEffect::Value(symbol)));
             }
         }
     }
-    found
+    placed_effects
 }
 
 /// Returns whether a construct may run on a device, which has its own copies of variables.

@@ -32,15 +32,15 @@ type PlacedEffects = Vec<(StatementId, ImplicitEffect)>;
 impl FileProcedures<'_> {
     /// Returns the implicit effects just before the statements in a range, in order.
     pub fn implicit_effects(&self, statements: RangeInclusive<StatementId>) -> &[(StatementId, ImplicitEffect)] {
-        let all = self.implicit.get_or_init(|| {
+        let all_effects = self.implicit.get_or_init(|| {
             let causes: [fn(&FileProcedures<'_>) -> PlacedEffects; 4] =
                 [calls::effects, copies::effects, conditional::effects, recursion::effects];
-            let mut all: PlacedEffects = causes.iter().flat_map(|effects| effects(self)).collect();
-            all.sort_unstable();
-            all.dedup();
-            all
+            let mut placed_effects: PlacedEffects = causes.iter().flat_map(|effects| effects(self)).collect();
+            placed_effects.sort_unstable();
+            placed_effects.dedup();
+            placed_effects
         });
-        let from_first = &all[all.partition_point(|(statement, _)| statement < statements.start())..];
+        let from_first = &all_effects[all_effects.partition_point(|(statement, _)| statement < statements.start())..];
         &from_first[..from_first.partition_point(|(statement, _)| statement <= statements.end())]
     }
 

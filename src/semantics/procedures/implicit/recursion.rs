@@ -12,7 +12,7 @@ use crate::procedures::FileProcedures;
 
 /// Returns the changes of saved variables by the calls of recursive procedures and of their internal procedures.
 pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
-    let mut found = Vec::new();
+    let mut placed_effects = Vec::new();
     for (id, unit) in file.tree.units.iter_enumerated() {
         let Some(subprogram) = file.subprogram(id) else { continue };
         let saved = saved_variables(file, id);
@@ -23,11 +23,11 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
         let mut changes: Vec<ImplicitEffect> = file.named_changes(unit.first..unit.last).into_iter().collect();
         changes.retain(|change| change.variable().is_some_and(|symbol| saved.contains(&symbol)));
         let statements = (unit.first.index()..unit.last.index()).map(StatementId::new);
-        for place in statements.filter_map(|statement| place_of_calls(file, statement)) {
-            found.extend(changes.iter().map(|&change| (place, change)));
+        for effect_statement in statements.filter_map(|statement| place_of_calls(file, statement)) {
+            placed_effects.extend(changes.iter().map(|&change| (effect_statement, change)));
         }
     }
-    found
+    placed_effects
 }
 
 /// Returns the local variables of a unit that are saved, which includes those in DATA statements.

@@ -176,11 +176,11 @@ impl<'a, 't> ControlState<'a, 't> {
         self.leave_branch();
         let Some(frame) = self.frames.pop() else { return };
         match frame.kind {
-            ControlFrameKind::Loop { id, completes } => {
+            ControlFrameKind::Loop { id, completes: completion_condition } => {
                 self.scalars.undo(frame.mark);
                 self.scalars.scope = self.loops[id].parent;
                 self.guard = frame.guard;
-                self.assume(completes.unwrap_or(Condition::True));
+                self.assume(completion_condition.unwrap_or(Condition::True));
             }
             ControlFrameKind::Branches { has_jump: false, .. } => self.guard = frame.guard,
             ControlFrameKind::Branches { remaining, mut ends, .. } => {
@@ -196,15 +196,15 @@ impl<'a, 't> ControlState<'a, 't> {
         let mut guard = std::mem::replace(&mut self.guard, Condition::False);
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
-            let ControlFrameKind::Loop { id, completes } = &mut frame.kind else { continue };
+            let ControlFrameKind::Loop { id, completes: completion_condition } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
             if target.is_some_and(|target| left.header < target && target <= left.last) {
                 break;
             }
             self.scalars.scope = left.parent;
             // The guard of the jump refers to one iteration, and has no meaning outside the loop.
-            let completes = completes.get_or_insert_with(|| self.scalars.unknown_condition());
-            guard = Condition::all([frame.guard.clone(), completes.not()]);
+            let completion_condition = completion_condition.get_or_insert_with(|| self.scalars.unknown_condition());
+            guard = Condition::all([frame.guard.clone(), completion_condition.not()]);
         }
         let scope = std::mem::replace(&mut self.scalars.scope, current);
         if let Some(target) = target.filter(|&target| target > from) {
@@ -217,13 +217,13 @@ impl<'a, 't> ControlState<'a, 't> {
         self.guard = Condition::False;
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
-            let ControlFrameKind::Loop { id, completes } = &mut frame.kind else { continue };
+            let ControlFrameKind::Loop { id, completes: completion_condition } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
             if left.header <= header {
                 break;
             }
             self.scalars.scope = left.parent;
-            completes.get_or_insert_with(|| self.scalars.unknown_condition());
+            completion_condition.get_or_insert_with(|| self.scalars.unknown_condition());
         }
         self.scalars.scope = current;
     }

@@ -70,7 +70,7 @@ impl<'t> FileAccesses<'t> {
     ) -> (UnitAccesses, Vec<Option<Term>>) {
         let uses = uses::collect(&self.procedures, id, &|symbol| self.summary_of(symbol));
         if limits::reached!(MAX_DEPTH, self.is_too_deep(id)) {
-            let escaped = uses.uses.iter().map(|used| used.symbol).chain(uses.escaped).collect();
+            let escaped = uses.uses.iter().map(|usage| usage.symbol).chain(uses.escaped).collect();
             return (UnitAccesses { escaped, ..UnitAccesses::default() }, Vec::new());
         }
         walk::walk(&self.procedures, id, &uses, &self.changed_inside(id), self.constants, probes)
@@ -79,9 +79,9 @@ impl<'t> FileAccesses<'t> {
     fn is_too_deep(&self, id: UnitId) -> bool {
         let tree = self.procedures.tree;
         self.procedures.statements(id).iter().any(|&statement| {
-            let mut around =
+            let mut enclosing_constructs =
                 std::iter::successors(tree.construct_of[statement], |&inner| tree.constructs[inner].parent);
-            around.nth(MAX_DEPTH).is_some()
+            enclosing_constructs.nth(MAX_DEPTH).is_some()
         })
     }
 
@@ -95,9 +95,9 @@ impl<'t> FileAccesses<'t> {
     pub fn changed_inside(&self, id: UnitId) -> FxHashSet<SymbolId> {
         let mut changed = FxHashSet::default();
         for &inner in &self.contained[id] {
-            let found = uses::collect(&self.procedures, inner, &|_| None);
-            changed.extend(found.uses.iter().filter(|used| used.kind.may_change()).map(|used| used.symbol));
-            changed.extend(found.escaped);
+            let inner_uses = uses::collect(&self.procedures, inner, &|_| None);
+            changed.extend(inner_uses.uses.iter().filter(|usage| usage.kind.may_change()).map(|usage| usage.symbol));
+            changed.extend(inner_uses.escaped);
             let bounds = &self.procedures.tree.units[inner];
             let implicit = self.procedures.implicit_effects(bounds.first..=bounds.last);
             changed.extend(implicit.iter().filter_map(|(_, effect)| effect.variable()));
@@ -116,7 +116,8 @@ impl<'t> FileAccesses<'t> {
         let (subprogram, unit) = (self.procedures.subprogram(id)?, self.unit(id));
         let (first, last) = (tree.units[id].first, tree.units[id].last);
         let inner = self.contained[id].iter().map(|&inner| uses::collect(&self.procedures, inner, &|_| None));
-        let used_inside: FxHashSet<SymbolId> = inner.flat_map(|found| found.uses).map(|used| used.symbol).collect();
+        let used_inside: FxHashSet<SymbolId> =
+            inner.flat_map(|inner_uses| inner_uses.uses).map(|usage| usage.symbol).collect();
         let mut assumed_shape = FxHashSet::default();
         for &statement in self.procedures.statements(id) {
             for (entity, shape) in tree.statements[statement].kind.shapes() {

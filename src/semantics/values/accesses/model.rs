@@ -226,8 +226,9 @@ pub struct UnitAccesses {
 impl UnitAccesses {
     /// Returns the accesses of some consecutive statements.
     pub fn within(&self, statements: RangeInclusive<StatementId>) -> &[DataAccess] {
-        let from_first = &self.accesses[self.accesses.partition_point(|one| one.statement < *statements.start())..];
-        &from_first[..from_first.partition_point(|one| one.statement <= *statements.end())]
+        let from_first =
+            &self.accesses[self.accesses.partition_point(|access| access.statement < *statements.start())..];
+        &from_first[..from_first.partition_point(|access| access.statement <= *statements.end())]
     }
 
     /// Returns the enclosing loop and the path condition of a statement. A one-line IF or FORALL has a further entry
@@ -298,7 +299,8 @@ impl UnitAccesses {
     /// Returns a term as Fortran text.
     pub fn term_text(&self, term: &Term) -> String {
         let mut text = String::new();
-        let (positive, negative) = (term.terms().filter(|one| one.1 > 0), term.terms().filter(|one| one.1 < 0));
+        let (positive, negative) =
+            (term.terms().filter(|summand| summand.1 > 0), term.terms().filter(|summand| summand.1 < 0));
         for (atom, coefficient) in positive.chain(negative) {
             match (coefficient < 0, text.is_empty()) {
                 (true, _) => text.push('-'),

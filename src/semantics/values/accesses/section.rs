@@ -80,13 +80,13 @@ impl UnitAccesses {
             });
             has_fixed_bounds && !self.loops[id].is_left_early
         });
-        let mut used = Vec::new();
+        let mut indexing_loops = Vec::new();
         let mut is_dense = |subscript: &AccessSubscript| match subscript {
             AccessSubscript::Index(index) => {
                 let mut varying = self.counters_in(index).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer));
                 let Some((variable, id, coefficient)) = varying.next() else { return self.is_fixed_term(index, outer) };
-                let is_new = !used.contains(&id);
-                used.push(id);
+                let is_new = !indexing_loops.contains(&id);
+                indexing_loops.push(id);
                 let rest = index.clone().checked_add_multiple(&place_term(variable), coefficient.saturating_neg());
                 is_new && matches!(coefficient, 1 | -1) && rest.is_some_and(|rest| self.is_fixed_term(&rest, outer))
             }

@@ -44,23 +44,23 @@ impl<'t> AccessRecorder<'t> {
     }
 
     /// Evaluates the subscripts of one use of a variable, and records the resulting accesses.
-    pub(super) fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, used: &VariableUse<'t>) {
+    pub(super) fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, usage: &VariableUse<'t>) {
         let summarised =
-            used.callee.as_ref().filter(|_| used.kind == AccessKind::Read).and_then(SummarisedCall::sections);
+            usage.callee.as_ref().filter(|_| usage.kind == AccessKind::Read).and_then(SummarisedCall::sections);
         let access = DataAccess {
-            statement: used.statement,
-            span: used.span,
-            variable: ArrayKey::canonical(self.resolved, used.symbol, used.parts),
-            kind: used.kind,
-            subscripts: self.subscripts(state, used),
+            statement: usage.statement,
+            span: usage.span,
+            variable: ArrayKey::canonical(self.resolved, usage.symbol, usage.parts),
+            kind: usage.kind,
+            subscripts: self.subscripts(state, usage),
             innermost: state.scope,
             guard: guard.clone(),
-            is_masked: used.is_masked,
-            is_by_callee: used.is_by_callee,
+            is_masked: usage.is_masked,
+            is_by_callee: usage.is_by_callee,
             callee_read: summarised.and_then(|dummy| dummy.reads.first()).map(|&(_, span)| span),
-            is_whole: used.parts.len() <= 1 && used.parts.iter().all(|part| part.lists.is_empty()),
+            is_whole: usage.parts.len() <= 1 && usage.parts.iter().all(|part| part.lists.is_empty()),
         };
-        let Some(call) = used.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
+        let Some(call) = usage.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
             return self.accesses.push(access);
         };
         match self.through_callee(state, call, &access) {
@@ -69,21 +69,21 @@ impl<'t> AccessRecorder<'t> {
         }
     }
 
-    fn subscripts(&self, state: &mut ScalarState<'_, '_>, used: &VariableUse<'t>) -> Vec<AccessSubscript> {
-        let own_rank = self.resolved.symbol(used.symbol).shape.as_ref().map(|shape| shape.rank);
-        let ranks: Vec<Option<u8>> = if used.parts.len() > 1 {
-            let shapes = self.resolved.shapes(self.tree, used.statement, &Reference { parts: used.parts.into() });
+    fn subscripts(&self, state: &mut ScalarState<'_, '_>, usage: &VariableUse<'t>) -> Vec<AccessSubscript> {
+        let variable_rank = self.resolved.symbol(usage.symbol).shape.as_ref().map(|shape| shape.rank);
+        let ranks: Vec<Option<u8>> = if usage.parts.len() > 1 {
+            let shapes = self.resolved.shapes(self.tree, usage.statement, &Reference { parts: usage.parts.into() });
             shapes.iter().map(|shape| shape.map(|shape| shape.rank)).collect()
-        } else if own_rank.is_some() {
-            vec![own_rank]
+        } else if variable_rank.is_some() {
+            vec![variable_rank]
         } else {
             return Vec::new();
         };
-        let is_anywhere = used.is_anywhere || used.kind == AccessKind::Allocate;
+        let is_anywhere = usage.is_anywhere || usage.kind == AccessKind::Allocate;
         let mut subscripts = Vec::new();
         for (index, rank) in ranks.into_iter().enumerate() {
             let Some(rank) = rank.map(usize::from) else { continue };
-            match used.parts.get(index).and_then(|part| part.lists.first()) {
+            match usage.parts.get(index).and_then(|part| part.lists.first()) {
                 Some(list) if !is_anywhere && list.items.len() == rank => {
                     subscripts.extend(list.items.iter().map(|item| self.subscript(state, item)));
                 }
@@ -124,19 +124,22 @@ impl<'t> AccessRecorder<'t> {
         &self,
         state: &mut ScalarState<'_, '_>,
         call: &SummarisedCall<'t>,
-        passed: &DataAccess,
+        argument_access: &DataAccess,
     ) -> Option<Vec<DataAccess>> {
         let dummy = call.sections()?;
         if dummy.bounds.is_empty() {
-            return Some(vec![passed.clone()]);
+            return Some(vec![argument_access.clone()]);
         }
-        let sections: Vec<(&AccessSection, Option<Span>)> = if passed.kind.may_write() {
+        let sections: Vec<(&AccessSection, Option<Span>)> = if argument_access.kind.may_write() {
             dummy.writes.iter().map(|section| (section, None)).collect()
         } else {
             dummy.reads.iter().map(|(section, span)| (section, Some(*span))).collect()
         };
-        let declared = self.bounds.get(&passed.variable.symbol).filter(|_| passed.variable.components.is_empty())?;
-        let mut actual = passed.subscripts.clone();
+        let declared = self
+            .bounds
+            .get(&argument_access.variable.symbol)
+            .filter(|_| argument_access.variable.components.is_empty())?;
+        let mut actual = argument_access.subscripts.clone();
         for (subscript, bounds) in actual.iter_mut().zip(declared) {
             if let AccessSubscript::Range(range) = subscript {
                 range.lower = range.lower.take().or_else(|| bounds.lower.clone());
@@ -150,8 +153,9 @@ impl<'t> AccessRecorder<'t> {
         for (section, callee_read) in sections {
             let subscripts = dummy.translate(section, &actual, &|variable| inputs.get(&variable).cloned())?;
             let is_exact = !subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Within(_)));
-            let kind = if is_exact && passed.kind.may_write() { AccessKind::Write } else { passed.kind };
-            accesses.push(DataAccess { kind, subscripts, callee_read, ..passed.clone() });
+            let kind =
+                if is_exact && argument_access.kind.may_write() { AccessKind::Write } else { argument_access.kind };
+            accesses.push(DataAccess { kind, subscripts, callee_read, ..argument_access.clone() });
         }
         (!accesses.is_empty()).then_some(accesses)
     }
@@ -159,14 +163,17 @@ impl<'t> AccessRecorder<'t> {
     /// Returns the value that an integer variable has on entry to the callee, expressed in the caller's terms.
     fn input(&self, state: &mut ScalarState<'_, '_>, call: &SummarisedCall<'t>, key: &ArrayKey) -> Option<Term> {
         let (dummies, names) = (&call.summary.dummies, &self.tree.names);
-        let Some(dummy) = dummies.iter().position(|one| one.as_ref().is_some_and(|one| one.symbol == key.symbol))
+        let Some(dummy) = dummies
+            .iter()
+            .position(|candidate| candidate.as_ref().is_some_and(|candidate| candidate.symbol == key.symbol))
         else {
             let seen = self.resolved.symbol_at(state.statement, self.resolved.symbol(key.symbol).name);
             return (seen == Some(key.symbol)).then(|| state.integer_variable(key.clone()));
         };
-        let dummy_names = || dummies.iter().map(|one| one.as_ref().map_or("*", |one| names.text(one.name)));
+        let dummy_names = || dummies.iter().map(|dummy| dummy.as_ref().map_or("*", |dummy| names.text(dummy.name)));
         let mut arguments = call.arguments.items.iter().enumerate();
-        let (_, argument) = arguments.find(|(at, one)| one.dummy(*at, dummy_names(), names) == Some(dummy))?;
+        let (_, argument) =
+            arguments.find(|(position, candidate)| candidate.dummy(*position, dummy_names(), names) == Some(dummy))?;
         let actual = argument.expression()?;
         if key.components.is_empty() {
             return state.term(actual);

@@ -116,8 +116,8 @@ impl<'t> StatementVisitor<'t> for VariableUseCollector<'_, 't> {
         let (tree, id) = (self.procedures.tree, self.id);
         self.record_call();
         for name in names_in_text(tree, &tree.statements[id]) {
-            let used = self.new_use(Identifier { name, span: tree.statements[id].span }, &[], AccessKind::MayWrite);
-            self.found.uses.extend(used);
+            let usage = self.new_use(Identifier { name, span: tree.statements[id].span }, &[], AccessKind::MayWrite);
+            self.found.uses.extend(usage);
         }
     }
 }
@@ -173,7 +173,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         self.is_in_action = false;
         self.is_masked = matches!(kind.executed(), StatementKind::Where { .. })
             || matches!(kind, StatementKind::Where { .. })
-            || tree.is_masked(id) && constructs.any(|around| tree.constructs[around].kind == ConstructKind::Where);
+            || tree.is_masked(id)
+                && constructs.any(|construct| tree.constructs[construct].kind == ConstructKind::Where);
         self.is_declarative = matches!(kind, declarative!() | StatementKind::CrayPointer(_))
             || matches!(kind, StatementKind::Assignment { target, .. } if is_statement_function(resolved, id, target));
         self.kind(kind);
@@ -190,9 +191,9 @@ impl<'t> VariableUseCollector<'_, 't> {
         } else {
             let first = self.found.uses.len();
             walk_statement(self, kind);
-            for used in self.found.uses[first..].iter_mut().filter(|used| used.kind == AccessKind::Read) {
-                if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.encloses(used.span)) {
-                    used.kind = AccessKind::Inquire;
+            for usage in self.found.uses[first..].iter_mut().filter(|usage| usage.kind == AccessKind::Read) {
+                if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.encloses(usage.span)) {
+                    usage.kind = AccessKind::Inquire;
                 }
             }
             if let StatementKind::Assignment { target, value } = kind
@@ -205,8 +206,8 @@ impl<'t> VariableUseCollector<'_, 't> {
             && options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "source")
         {
             for object in objects {
-                let used = self.new_use(object.parts[0].name, &object.parts, AccessKind::Write);
-                self.deferred.extend(used.map(|used| VariableUse { is_anywhere: true, ..used }));
+                let usage = self.new_use(object.parts[0].name, &object.parts, AccessKind::Write);
+                self.deferred.extend(usage.map(|usage| VariableUse { is_anywhere: true, ..usage }));
             }
         }
         if let StatementKind::InputOutput(transfer) = kind
@@ -216,8 +217,8 @@ impl<'t> VariableUseCollector<'_, 't> {
             self.record_call();
             for member in namelist_symbols(tree, resolved, self.id, group) {
                 let name = Identifier { name: resolved.symbol(member).name, span: tree.statements[self.id].span };
-                let used = self.new_use(name, &[], AccessKind::MayWrite);
-                self.deferred.extend(used);
+                let usage = self.new_use(name, &[], AccessKind::MayWrite);
+                self.deferred.extend(usage);
             }
         }
         self.found.uses.append(&mut self.deferred);
@@ -230,7 +231,7 @@ impl<'t> VariableUseCollector<'_, 't> {
         let spelling = source.texts.bytes(target.span);
         if source.is_preprocessed && spelling.iter().any(u8::is_ascii_lowercase) {
             let capitals = spelling.to_ascii_uppercase();
-            self.found.uses.extract_if(first.., |used| source.texts.bytes(used.span) == capitals).for_each(drop);
+            self.found.uses.extract_if(first.., |usage| source.texts.bytes(usage.span) == capitals).for_each(drop);
         }
     }
 
@@ -309,11 +310,11 @@ impl<'t> VariableUseCollector<'_, 't> {
             let symbol = resolved.symbol_at(self.id, name.name);
             return self.found.read_by_declarations.extend(symbol.map(|symbol| canonical(resolved, symbol)));
         }
-        let Some(used) = self.new_use(name, parts, kind) else { return };
+        let Some(usage) = self.new_use(name, parts, kind) else { return };
         if matches!(access, Access::Argument | Access::Synchronized | Access::Selector) {
-            self.found.uses.push(VariableUse { kind: AccessKind::MayRead, ..used.clone() });
+            self.found.uses.push(VariableUse { kind: AccessKind::MayRead, ..usage.clone() });
         }
-        if is_deferred { &mut self.deferred } else { &mut self.found.uses }.push(used);
+        if is_deferred { &mut self.deferred } else { &mut self.found.uses }.push(usage);
     }
 
     fn call(&mut self, reference: &'t Reference, last: &'t Part, is_subroutine: bool) {
@@ -334,25 +335,26 @@ impl<'t> VariableUseCollector<'_, 't> {
         if !is_pure {
             self.record_call();
         }
-        let Some((list, further)) = last.lists.split_first() else { return };
-        further.iter().for_each(|list| walk_list(self, list, Access::Read));
+        let Some((list, further_lists)) = last.lists.split_first() else { return };
+        further_lists.iter().for_each(|list| walk_list(self, list, Access::Read));
         if let Some(intrinsic) = intrinsic {
             return self.intrinsic_arguments(intrinsic, list);
         }
         let summary = symbol.and_then(self.summaries);
         for (position, argument) in list.items.iter().enumerate() {
-            let Some(used) = self.passed_variable(argument) else { continue };
+            let Some(usage) = self.passed_variable(argument) else { continue };
             let callee = summary.as_ref().and_then(|summary| {
-                let dummies = summary.dummies.iter().map(|one| one.as_ref().map_or("*", |one| names.text(one.name)));
+                let dummies =
+                    summary.dummies.iter().map(|dummy| dummy.as_ref().map_or("*", |dummy| names.text(dummy.name)));
                 let dummy = argument.dummy(position, dummies, names)?;
                 Some(SummarisedCall { summary: Rc::clone(summary), dummy, arguments: list })
             });
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
             // The interface of a C function often declares a scalar where the function takes an array.
-            let has_element = names_element(&used);
-            let is_anywhere = used.is_anywhere
+            let has_element = names_element(&usage);
+            let is_anywhere = usage.is_anywhere
                 || interface.is_some_and(|interface| interface.is_external || interface.is_bound) && has_element;
-            self.argument(VariableUse { is_by_callee: true, is_anywhere, callee, ..used }, dummy, is_subroutine);
+            self.argument(VariableUse { is_by_callee: true, is_anywhere, callee, ..usage }, dummy, is_subroutine);
         }
     }
 
@@ -376,26 +378,28 @@ impl<'t> VariableUseCollector<'_, 't> {
     }
 
     /// Records the accesses of a callee to an actual argument.
-    fn argument(&mut self, mut used: VariableUse<'t>, dummy: Option<&InterfaceDummy>, is_subroutine: bool) {
+    fn argument(&mut self, mut usage: VariableUse<'t>, dummy: Option<&InterfaceDummy>, is_subroutine: bool) {
         let properties = dummy.map(|dummy| dummy.properties).unwrap_or_default();
         let intent = if properties.value { Some(Intent::In) } else { properties.intent };
-        let sections = used.callee.as_ref().and_then(SummarisedCall::sections);
-        let is_scalar = sections.map_or(dummy.is_some_and(|dummy| dummy.shape.is_none()), |one| one.bounds.is_empty());
-        let (reads, may_read) = sections.map_or((false, true), |one| (!one.reads.is_empty(), one.may_read));
+        let sections = usage.callee.as_ref().and_then(SummarisedCall::sections);
+        let is_scalar =
+            sections.map_or(dummy.is_some_and(|dummy| dummy.shape.is_none()), |sections| sections.bounds.is_empty());
+        let (reads, may_read) =
+            sections.map_or((false, true), |sections| (!sections.reads.is_empty(), sections.may_read));
         // A callee that ignores an argument is often a stub for another configuration.
-        let may_write = sections.is_none_or(|one| !one.writes.is_empty() || !one.may_read);
+        let may_write = sections.is_none_or(|sections| !sections.writes.is_empty() || !sections.may_read);
         // By sequence association, an element gives access to all the elements after it.
-        used.is_anywhere |= !is_scalar && names_element(&used);
+        usage.is_anywhere |= !is_scalar && names_element(&usage);
         if may_read && intent != Some(Intent::Out) {
             let kind = if reads { AccessKind::Read } else { AccessKind::MayRead };
-            self.found.uses.push(VariableUse { kind, ..used.clone() });
+            self.found.uses.push(VariableUse { kind, ..usage.clone() });
         }
         // The callee may keep a pointer to a TARGET argument, or write to the target of a pointer.
         let is_input = intent == Some(Intent::In) && !properties.pointer && !properties.target;
         if intent == Some(Intent::Out) || may_write && !is_input {
             let is_certain = intent == Some(Intent::Out) && is_scalar;
-            used.kind = if is_certain { AccessKind::Write } else { AccessKind::MayWrite };
-            if is_subroutine { &mut self.deferred } else { &mut self.found.uses }.push(used);
+            usage.kind = if is_certain { AccessKind::Write } else { AccessKind::MayWrite };
+            if is_subroutine { &mut self.deferred } else { &mut self.found.uses }.push(usage);
         }
     }
 
@@ -416,7 +420,7 @@ impl<'t> VariableUseCollector<'_, 't> {
                 continue;
             }
             let first = self.found.uses.len();
-            let Some(used) = self.passed_variable(argument) else {
+            let Some(usage) = self.passed_variable(argument) else {
                 // An inquiry need not evaluate an expression, as in `epsilon(x - 1.0)` or `size(shape(a))`.
                 for operand in self.found.uses[first..].iter_mut().filter(|_| is_inquired) {
                     if matches!(operand.kind, AccessKind::Read | AccessKind::Inquire) {
@@ -426,15 +430,15 @@ impl<'t> VariableUseCollector<'_, 't> {
                 continue;
             };
             match (intent, intrinsic.name) {
-                (Intent::Out, _) => self.deferred.push(VariableUse { kind: AccessKind::Write, ..used }),
+                (Intent::Out, _) => self.deferred.push(VariableUse { kind: AccessKind::Write, ..usage }),
                 (Intent::InOut, _) => {
-                    self.deferred.push(VariableUse { kind: AccessKind::MayWrite, ..used.clone() });
-                    self.found.uses.push(used);
+                    self.deferred.push(VariableUse { kind: AccessKind::MayWrite, ..usage.clone() });
+                    self.found.uses.push(usage);
                 }
                 (Intent::In, "size" | "shape" | "lbound" | "ubound") => {
-                    self.found.uses.push(VariableUse { kind: AccessKind::Inquire, ..used });
+                    self.found.uses.push(VariableUse { kind: AccessKind::Inquire, ..usage });
                 }
-                (Intent::In, "loc" | "c_loc") => self.found.escaped.extend([used.symbol]),
+                (Intent::In, "loc" | "c_loc") => self.found.escaped.extend([usage.symbol]),
                 (Intent::In, _) => {}
             }
         }
@@ -443,8 +447,8 @@ impl<'t> VariableUseCollector<'_, 't> {
 }
 
 /// Tests whether a use has subscripts, and none of them is a section.
-fn names_element(used: &VariableUse<'_>) -> bool {
-    let subscripts = used.parts.last().and_then(|last| last.lists.first());
+fn names_element(usage: &VariableUse<'_>) -> bool {
+    let subscripts = usage.parts.last().and_then(|last| last.lists.first());
     subscripts.is_some_and(|list| list.items.iter().all(|item| item.expression().is_some()))
 }
 

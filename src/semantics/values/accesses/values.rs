@@ -115,7 +115,8 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn forget_since(&mut self, mark: ChangeMark) {
         // After many jumps over the same statements, the log names each variable many times.
         let changed: Vec<ChangedStorage> = if self.log.len() - mark.log > self.last_changes.len() {
-            let mut positions: Vec<usize> = self.last_changes.values().copied().filter(|&at| at >= mark.log).collect();
+            let mut positions: Vec<usize> =
+                self.last_changes.values().copied().filter(|&position| position >= mark.log).collect();
             positions.sort_unstable();
             positions.into_iter().map(|position| self.log[position]).collect()
         } else {
@@ -158,15 +159,15 @@ impl<'a, 't> ScalarState<'a, 't> {
     /// Returns the number of the latest change that may have affected a variable, including changes by calls and
     /// through aliases.
     fn version(&self, symbol: SymbolId) -> usize {
-        let (own, variable) = (self.own_version(Some(symbol)), self.procedures.resolved.symbol(symbol));
+        let (direct_version, variable) = (self.own_version(Some(symbol)), self.procedures.resolved.symbol(symbol));
         let is_shared = !self.procedures.is_local(self.unit, variable)
             || variable.in_common
             || variable.is_volatile
             || self.has_aliases(symbol)
             || self.changed_inside.contains(&symbol);
-        let is_fixed =
-            matches!(self.versions[own].1, KnownValue::Counter(_)) || matches!(variable.kind, SymbolKind::Parameter(_));
-        if is_shared && !is_fixed { own.max(self.own_version(None)) } else { own }
+        let is_fixed = matches!(self.versions[direct_version].1, KnownValue::Counter(_))
+            || matches!(variable.kind, SymbolKind::Parameter(_));
+        if is_shared && !is_fixed { direct_version.max(self.own_version(None)) } else { direct_version }
     }
 
     /// Creates a symbolic variable that may differ in each iteration of the current loop.
@@ -214,8 +215,8 @@ impl<'a, 't> ScalarState<'a, 't> {
     fn scalar(&mut self, key: ArrayKey) -> SymbolicVariable {
         let version = self.version(key.symbol);
         let entry = (key, version);
-        if let Some(&known) = self.scalars.get(&entry) {
-            return known;
+        if let Some(&cached_variable) = self.scalars.get(&entry) {
+            return cached_variable;
         }
         let (key, names) = (&entry.0, &self.procedures.tree.names);
         let first = self.procedures.resolved.symbol(key.symbol).name;
@@ -245,7 +246,8 @@ impl<'a, 't> ScalarState<'a, 't> {
                     is_repeatable &= row.is_some_and(|row| row.class != intrinsics::IntrinsicClass::Impure);
                     tests_allocation |= row.is_some_and(|row| row.name == "allocated");
                     let is_inquiry = row.is_some_and(intrinsics::Intrinsic::is_inquiry);
-                    inquired = reference.arguments().next().filter(|_| is_inquiry).and_then(|one| one.expression());
+                    inquired =
+                        reference.arguments().next().filter(|_| is_inquiry).and_then(|argument| argument.expression());
                     return;
                 }
                 is_repeatable &= classes.iter().zip(&reference.parts).all(|(class, part)| {
@@ -260,15 +262,16 @@ impl<'a, 't> ScalarState<'a, 't> {
                 operands.push(key);
             });
         }
-        let texts: Vec<_> = expressions.iter().map(|one| expression_text(one, &tree.names, Style::Fortran)).collect();
+        let texts: Vec<_> =
+            expressions.iter().map(|expression| expression_text(expression, &tree.names, Style::Fortran)).collect();
         let (text, origin) = (texts.join(operator), ValueOrigin::Expression);
         if !is_repeatable {
             return self.push(ValueInfo { origin, scope: self.scope, text, operands, tests_allocation });
         }
         let scope = versions.iter().filter_map(|&(_, version)| self.versions[version].0).max();
         let entry = (text, versions);
-        if let Some(&known) = self.expressions.get(&entry) {
-            return known;
+        if let Some(&cached_variable) = self.expressions.get(&entry) {
+            return cached_variable;
         }
         let variable = self.push(ValueInfo { origin, scope, text: entry.0.clone(), operands, tests_allocation });
         self.expressions.insert(entry, variable);
@@ -369,8 +372,8 @@ impl Translator for ScalarState<'_, '_> {
 
     fn logical_reference(&mut self, reference: &Reference) -> Option<Condition> {
         let key = self.key(reference).filter(|_| self.is_plain_scalar(reference))?;
-        if let KnownValue::Logical(known) = &self.versions[self.version(key.symbol)].1 {
-            return Some(known.clone());
+        if let KnownValue::Logical(condition) = &self.versions[self.version(key.symbol)].1 {
+            return Some(condition.clone());
         }
         Some(Condition::Logical(self.scalar(key), true))
     }

@@ -33,8 +33,8 @@ pub(super) fn walk<'t>(
 ) -> (UnitAccesses, Vec<Option<Term>>) {
     let (tree, resolved, statements) = (procedures.tree, procedures.resolved, procedures.statements(unit));
     let mut change_counts = FxHashMap::default();
-    for used in uses.uses.iter().filter(|used| used.kind.may_change()) {
-        *change_counts.entry(used.symbol).or_default() += 1;
+    for usage in uses.uses.iter().filter(|usage| usage.kind.may_change()) {
+        *change_counts.entry(usage.symbol).or_default() += 1;
     }
     let positions = IndexSlice::new(statements);
     let (loops, graph) = loops_and_control(tree, resolved, positions);
@@ -118,7 +118,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         if self.backward.targets.binary_search(&id).is_ok() {
             self.begin_repetition(id);
         }
-        let implicit: Vec<_> = self.procedures.implicit_effects(id..=id).iter().map(|(_, it)| it.variable()).collect();
+        let implicit: Vec<_> =
+            self.procedures.implicit_effects(id..=id).iter().map(|(_, effect)| effect.variable()).collect();
         self.control.scalars.forget(&implicit);
         self.execute(id, kind, self.uses_in(id..=id));
         while self.control.innermost().is_some_and(|(last, _)| last <= id) {
@@ -128,14 +129,14 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     fn uses_in(&self, statements: RangeInclusive<StatementId>) -> &'a [VariableUse<'t>] {
         let uses = &self.uses.uses;
-        let from_first = &uses[uses.partition_point(|used| used.statement < *statements.start())..];
-        &from_first[..from_first.partition_point(|used| used.statement <= *statements.end())]
+        let from_first = &uses[uses.partition_point(|usage| usage.statement < *statements.start())..];
+        &from_first[..from_first.partition_point(|usage| usage.statement <= *statements.end())]
     }
 
     /// Returns the variables that the given uses, or the calls in the given statements, may change.
     fn changes(&self, uses: &[VariableUse<'t>], statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
         let mut changed: Vec<ChangedStorage> =
-            uses.iter().filter(|used| used.kind.may_change()).map(|used| Some(used.symbol)).collect();
+            uses.iter().filter(|usage| usage.kind.may_change()).map(|usage| Some(usage.symbol)).collect();
         let calls = &self.uses.calls;
         let next_call = calls.get(calls.partition_point(|call| call < statements.start()));
         if next_call.is_some_and(|call| statements.contains(call))
@@ -158,8 +159,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     /// Records the accesses of the given uses of a statement, and forgets the values that they change.
     fn perform(&mut self, id: StatementId, uses: &[VariableUse<'t>]) {
-        for used in uses {
-            self.recorder.record(&mut self.control.scalars, &self.control.guard, used);
+        for usage in uses {
+            self.recorder.record(&mut self.control.scalars, &self.control.guard, usage);
         }
         let changed = self.changes(uses, id..=id);
         self.control.scalars.forget(&changed);
@@ -192,7 +193,9 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     /// Returns the last statement of the construct that a statement opens, or else the statement itself.
     fn last_of(&self, id: StatementId) -> StatementId {
-        self.construct(id).filter(|construct| construct.headers.first() == Some(&id)).map_or(id, |own| own.last)
+        self.construct(id)
+            .filter(|construct| construct.headers.first() == Some(&id))
+            .map_or(id, |construct| construct.last)
     }
 
     fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
@@ -274,20 +277,20 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     fn assign(&mut self, id: StatementId, target: &Reference, value: &Expression, uses: &[VariableUse<'t>]) {
         let symbol = target.as_name().filter(|_| !self.tree.hides(id)).and_then(|name| self.symbol(id, name));
-        let known = symbol.map_or(KnownValue::Unknown, |symbol| self.control.scalars.assigned(symbol, value));
+        let known_value = symbol.map_or(KnownValue::Unknown, |symbol| self.control.scalars.assigned(symbol, value));
         self.perform(id, uses);
-        let Some(symbol) = symbol.filter(|_| !matches!(known, KnownValue::Unknown)) else { return };
-        if let KnownValue::Integer(term) = &known
+        let Some(symbol) = symbol.filter(|_| !matches!(known_value, KnownValue::Unknown)) else { return };
+        if let KnownValue::Integer(term) = &known_value
             && self.change_counts.get(&symbol) == Some(&1)
         {
             self.control.scalars.rename(term, symbol);
         }
-        self.control.scalars.set(Some(symbol), known);
+        self.control.scalars.set(Some(symbol), known_value);
     }
 
     /// Executes a one-line IF or FORALL statement.
     fn one_line(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
-        let (header_uses, action_uses) = uses.split_at(uses.partition_point(|used| !used.is_in_action));
+        let (header_uses, action_uses) = uses.split_at(uses.partition_point(|usage| !usage.is_in_action));
         let depth = self.control.depth();
         if let StatementKind::Forall { header, .. } = kind {
             self.open_concurrent(id, header, header_uses);
@@ -410,7 +413,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     fn open_concurrent(&mut self, id: StatementId, header: &'t ConcurrentHeader, uses: &[VariableUse<'t>]) {
         let statements = id..=self.last_of(id);
         let is_in_mask =
-            |used: &VariableUse<'t>| header.mask.as_ref().is_some_and(|mask| used.span.start >= mask.span.start);
+            |usage: &VariableUse<'t>| header.mask.as_ref().is_some_and(|mask| usage.span.start >= mask.span.start);
         let (bound_uses, mask_uses) = uses.split_at(uses.iter().position(is_in_mask).unwrap_or(uses.len()));
         self.perform(id, bound_uses);
         let changed = self.changes_in(statements.clone());
@@ -428,9 +431,12 @@ impl<'a, 't> AccessWalker<'a, 't> {
     /// Executes EXIT or CYCLE.
     fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>) {
         let tree = self.tree;
-        let mut around = std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
-        let left = around.find(|construct| match name {
-            Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name),
+        let mut enclosing_constructs =
+            std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
+        let left = enclosing_constructs.find(|construct| match name {
+            Some(name) => tree.statements[construct.headers[0]]
+                .construct_name
+                .is_some_and(|construct_name| construct_name.name == name.name),
             None => construct.kind == ConstructKind::Do,
         });
         match left {

@@ -32,10 +32,10 @@ impl ObligationChecker<'_> {
     /// Extends conditions with the definitions of their symbolic variables and, if `with_facts` is set, with the
     /// obligations of earlier statements.
     pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
-        let mut all: Vec<Condition> = conditions.into_iter().collect();
-        let known = self.known_of(&all, with_facts);
-        all.extend(known);
-        all
+        let mut conjuncts: Vec<Condition> = conditions.into_iter().collect();
+        let known_conditions = self.known_of(&conjuncts, with_facts);
+        conjuncts.extend(known_conditions);
+        conjuncts
     }
 
     /// Returns the definitions and facts about the variables of the given conditions.
@@ -49,29 +49,29 @@ impl ObligationChecker<'_> {
         if !self.solver.is_impossible(&question) {
             return Vec::new();
         }
-        let mut needed = BTreeSet::new();
-        for at in (conditions.len()..question.len()).rev() {
-            let Some(origin) = self.facts.origin(&question[at]) else { continue };
-            let fact = question.remove(at);
+        let mut origins = BTreeSet::new();
+        for index in (conditions.len()..question.len()).rev() {
+            let Some(origin) = self.facts.origin(&question[index]) else { continue };
+            let fact = question.remove(index);
             if !self.solver.is_impossible(&question) {
                 question.push(fact);
-                needed.insert(origin);
+                origins.insert(origin);
             }
         }
-        needed.into_iter().collect()
+        origins.into_iter().collect()
     }
 
     /// Returns the value of a term, if a condition determines it uniquely.
-    pub fn only_value(&mut self, reached: &Condition, term: &Term) -> Option<i64> {
-        let with = |checker: &mut Self, of_term: Condition| {
-            checker.store.with_definitions(Condition::all([reached.clone(), of_term]))
+    pub fn only_value(&mut self, path_condition: &Condition, term: &Term) -> Option<i64> {
+        let query_with = |checker: &mut Self, constraint: Condition| {
+            checker.store.with_definitions(Condition::all([path_condition.clone(), constraint]))
         };
         // This bound holds for every realistic value. It only brings the term's variables into the query.
-        let any = with(self, Condition::at_most(term, &constant(1 << 40))?);
-        let Satisfiable::Model(model) = self.solver.satisfiable(&any) else { return None };
-        let value = value_of(term, &|place| model.get(&place).copied().unwrap_or_default())?;
-        let another = with(self, Condition::equal(term, &constant(value))?.not());
-        self.solver.is_impossible(&[another]).then_some(value)
+        let query = query_with(self, Condition::at_most(term, &constant(1 << 40))?);
+        let Satisfiable::Model(model) = self.solver.satisfiable(&query) else { return None };
+        let value = value_of(term, &|variable| model.get(&variable).copied().unwrap_or_default())?;
+        let other_value_query = query_with(self, Condition::equal(term, &constant(value))?.not());
+        self.solver.is_impossible(&[other_value_query]).then_some(value)
     }
 
     /// Returns values for which an unproved obligation fails, preferring small ones.
@@ -81,12 +81,12 @@ impl ObligationChecker<'_> {
             let broken = obligation.condition.not();
             let parts = [checked.reached.clone(), obligation.guard.clone(), broken];
             let question = Condition::all(self.with_known(parts, true));
-            let mut places = Vec::new();
-            question.places(&mut places);
+            let mut variables = Vec::new();
+            question.places(&mut variables);
             let truths = truths(&question);
-            let numbers = places.into_iter().filter(|place| !truths.contains(place)).collect::<BTreeSet<_>>();
-            let small = numbers.into_iter().flat_map(|place| {
-                let term = place_term(place);
+            let numbers = variables.into_iter().filter(|variable| !truths.contains(variable)).collect::<BTreeSet<_>>();
+            let small = numbers.into_iter().flat_map(|variable| {
+                let term = place_term(variable);
                 [Condition::at_most(&constant(-1), &term), Condition::at_most(&term, &constant(8))]
             });
             let bounded = Condition::all(small.flatten().chain([question.clone()]));

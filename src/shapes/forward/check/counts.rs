@@ -37,9 +37,9 @@ impl Additive for VerdictCounts {
 impl VerdictCounts {
     /// Counts the obligations of a statement.
     pub fn note(&mut self, checked: &CheckedStatement) {
-        let (all, open) = (checked.obligations.len(), checked.open.len());
-        self.obligations += all;
-        self.hold += all - open;
+        let (total, open) = (checked.obligations.len(), checked.open.len());
+        self.obligations += total;
+        self.hold += total - open;
         match checked.verdict {
             Verdict::Holds | Verdict::Unreachable => {}
             Verdict::Fails(..) | Verdict::Contradicts(_) => self.fail += open,
@@ -51,16 +51,19 @@ impl VerdictCounts {
 
     /// Formats the counts, as in `12 checks: 9 hold, 1 fails, 2 assumed`.
     pub fn sentence(&self) -> String {
-        let named = [
+        let labelled_counts = [
             (self.hold, "hold"),
             (self.fail, "fail"),
             (self.degenerate, "only if degenerate"),
             (self.assumed, "assumed"),
             (self.undecided, "undecided"),
         ];
-        let parts: Vec<String> =
-            named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}")).collect();
-        let all = camfort_diagnostics::counts::counted(self.obligations, "check");
-        if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
+        let parts: Vec<String> = labelled_counts
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, word)| format!("{count} {word}"))
+            .collect();
+        let total = camfort_diagnostics::counts::counted(self.obligations, "check");
+        if parts.is_empty() { total } else { format!("{total}: {}", parts.join(", ")) }
     }
 }

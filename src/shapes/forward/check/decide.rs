@@ -24,19 +24,23 @@ struct InstantiatedObligation {
 
 impl InstantiatedObligation {
     /// Returns the facts that hold after the statement has been executed.
-    fn facts<'a>(&'a self, reached: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
-        let instances = self.instances.iter().map(|one| (&one.reached, &one.condition));
-        instances.chain([(reached, &self.here)]).map(|(reached, what)| (reached.clone(), what.clone()))
+    fn facts<'a>(&'a self, path_condition: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
+        let instances = self.instances.iter().map(|instance| (&instance.reached, &instance.condition));
+        instances
+            .chain([(path_condition, &self.here)])
+            .map(|(premise, conclusion)| (premise.clone(), conclusion.clone()))
     }
 }
 
 /// Returns the conditions of several obligations and of their instances in loop iterations, up to a size limit. The
 /// flag is `true` if no instance was omitted.
-fn together(asked: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
-    let mut parts: Vec<Condition> = asked.iter().map(|one| one.here.clone()).collect();
+fn together(obligations: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
+    let mut parts: Vec<Condition> = obligations.iter().map(|obligation| obligation.here.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
-    let most = asked.iter().map(|one| one.instances.len()).max().unwrap_or(0);
-    for instance in (0..most).flat_map(|at| asked.iter().filter_map(move |one| one.instances.get(at))) {
+    let max_instances = obligations.iter().map(|obligation| obligation.instances.len()).max().unwrap_or(0);
+    for instance in (0..max_instances)
+        .flat_map(|index| obligations.iter().filter_map(move |obligation| obligation.instances.get(index)))
+    {
         if parts.contains(&instance.condition) {
             continue;
         }
@@ -66,7 +70,7 @@ pub fn check_statement(
     collected: StatementObligations,
     wants_examples: bool,
 ) -> Option<CheckedStatement> {
-    let StatementObligations { obligations, operands, arrays: mut named, anomalies, .. } = collected;
+    let StatementObligations { obligations, operands, arrays: mut named_arrays, anomalies, .. } = collected;
     if obligations.is_empty() && anomalies.is_empty() {
         return None;
     }
@@ -94,8 +98,8 @@ pub fn check_statement(
     checked.anomalies = checker.certain_anomalies(&checked.reached, anomalies);
     if !checked.open.is_empty() {
         // An equality is reported for the array with the most open obligations.
-        named.sort_by_key(|array| std::cmp::Reverse(checked.open_subscripts_of(&array.name)));
-        let arrays = CandidateArrays { named, dummies: point.unit.shaped_dummies() };
+        named_arrays.sort_by_key(|array| std::cmp::Reverse(checked.open_subscripts_of(&array.name)));
+        let arrays = CandidateArrays { named: named_arrays, dummies: point.unit.shaped_dummies() };
         point.unit.checker().conclude(&mut checked, &operands, arrays, wants_examples);
     }
     Some(checked)
@@ -122,8 +126,8 @@ impl ObligationChecker<'_> {
             } else {
                 Condition::True
             };
-            let known = self.store.with_definitions(Condition::all([checked.reached.clone(), guard]));
-            match self.solver.can_hold(&[known]) {
+            let reachability = self.store.with_definitions(Condition::all([checked.reached.clone(), guard]));
+            match self.solver.can_hold(&[reachability]) {
                 Some(true) => checked.arrays = arrays.named,
                 Some(false) => {
                     checked.verdict = Verdict::Unreachable;
@@ -136,78 +140,84 @@ impl ObligationChecker<'_> {
         if wants_examples && matches!(checked.verdict, Verdict::Assumed) {
             checked.counterexample = self.counterexample(checked);
         }
-        facts.into_iter().for_each(|(at, (reached, what))| self.facts.add(reached, what, (checked.statement, at)));
+        facts
+            .into_iter()
+            .for_each(|(index, (premise, conclusion))| self.facts.add(premise, conclusion, (checked.statement, index)));
     }
 
     /// Finds the statement's obligations that do not always hold, and stores their indices in `judged.open`.
     fn find_open(&mut self, checked: &mut CheckedStatement) {
         // The arrays of a statement often have the same bounds and subscripts.
-        let mut known = FxHashMap::default();
+        let mut results = FxHashMap::default();
         for (number, obligation) in checked.obligations.iter().enumerate() {
-            let entry = known.entry((&obligation.guard, &obligation.condition));
+            let entry = results.entry((&obligation.guard, &obligation.condition));
             if !*entry.or_insert_with(|| self.always_holds(&checked.reached, obligation)) {
                 checked.open.push(number);
             }
         }
     }
 
-    fn always_holds(&mut self, reached: &Condition, obligation: &Obligation) -> bool {
+    fn always_holds(&mut self, path_condition: &Condition, obligation: &Obligation) -> bool {
         let Obligation { guard, condition, .. } = obligation;
         let claim = Condition::implies(guard, condition.clone());
-        if *guard == Condition::False || self.facts.contains(reached, &claim) || reached.evidently_implies(condition) {
+        if *guard == Condition::False
+            || self.facts.contains(path_condition, &claim)
+            || path_condition.evidently_implies(condition)
+        {
             return true;
         }
         let broken = condition.not();
-        let context = self.store.relevant(reached, &[guard.clone(), broken.clone()]);
+        let context = self.store.relevant(path_condition, &[guard.clone(), broken.clone()]);
         let question = self.with_known([context, guard.clone(), broken], false);
-        let holds = self.solver.is_impossible(&question);
-        if holds {
-            self.facts.add_proved(reached.clone(), claim);
+        let is_proved = self.solver.is_impossible(&question);
+        if is_proved {
+            self.facts.add_proved(path_condition.clone(), claim);
         }
-        holds
+        is_proved
     }
 
-    fn certain_anomalies(&mut self, reached: &Condition, anomalies: Vec<Anomaly>) -> Vec<Anomaly> {
-        let mut certain = Vec::new();
+    fn certain_anomalies(&mut self, path_condition: &Condition, anomalies: Vec<Anomaly>) -> Vec<Anomaly> {
+        let mut certain_anomalies = Vec::new();
         for anomaly in anomalies {
-            let reached = Condition::all([reached.clone(), anomaly.guard.clone()]);
-            let there = self.with_known([reached.clone()], true);
+            let guarded_path = Condition::all([path_condition.clone(), anomaly.guard.clone()]);
+            let reachability_query = self.with_known([guarded_path.clone()], true);
             // A fact may come from a faulty statement, so it can excuse an anomaly but cannot establish one.
-            let meant = self.with_known([reached.clone(), anomaly.meant.clone()], false);
-            let is_certain = self.solver.is_impossible(&meant) && !self.solver.is_impossible(&there);
-            if is_certain && self.gap(&reached, std::slice::from_ref(&anomaly.meant)).is_none() {
-                certain.push(anomaly);
+            let intention_query = self.with_known([guarded_path.clone(), anomaly.meant.clone()], false);
+            let is_certain =
+                self.solver.is_impossible(&intention_query) && !self.solver.is_impossible(&reachability_query);
+            if is_certain && self.gap(&guarded_path, std::slice::from_ref(&anomaly.meant)).is_none() {
+                certain_anomalies.push(anomaly);
             }
         }
-        certain
+        certain_anomalies
     }
 
     /// Returns whether an array operand is certainly empty, given the extents of the operands. Every conformable
     /// operand is then empty too.
-    fn has_empty(&mut self, reached: &Condition, operands: &[Term]) -> bool {
+    fn has_empty(&mut self, path_condition: &Condition, operands: &[Term]) -> bool {
         operands.iter().any(|extent| {
             let has_elements = Condition::at_most(&constant(1), extent).unwrap_or(Condition::True);
-            let question = self.with_known([reached.clone(), has_elements], false);
+            let question = self.with_known([path_condition.clone(), has_elements], false);
             self.solver.is_impossible(&question)
         })
     }
 
     /// Returns the premises for checking a statement: the statement is reached, and each array operand that can be
     /// non-empty is non-empty.
-    fn premises(&mut self, reached: &Condition, operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
-        let mut premises = vec![reached.clone()];
-        let all = wanted(operands, guards);
-        if all.is_empty() {
+    fn premises(&mut self, path_condition: &Condition, operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
+        let mut premises = vec![path_condition.clone()];
+        let assumptions = wanted(operands, guards);
+        if assumptions.is_empty() {
             return premises;
         }
-        let question = self.with_known(premises.iter().chain(&all).cloned(), false);
+        let question = self.with_known(premises.iter().chain(&assumptions).cloned(), false);
         if !self.solver.is_impossible(&question) {
-            premises.extend(all);
+            premises.extend(assumptions);
             return premises;
         }
-        for condition in all {
-            let more = self.with_known(premises.iter().cloned().chain([condition.clone()]), false);
-            if !self.solver.is_impossible(&more) {
+        for condition in assumptions {
+            let query = self.with_known(premises.iter().cloned().chain([condition.clone()]), false);
+            if !self.solver.is_impossible(&query) {
                 premises.push(condition);
             }
         }
@@ -222,43 +232,50 @@ impl ObligationChecker<'_> {
         arrays: &CandidateArrays,
     ) -> Vec<(usize, Implication)> {
         checked.verdict = Verdict::Assumed;
-        let asked = self.instantiate_open(checked, &checked.reached, CalleeStops::Possible);
-        let spoken_of: Vec<Condition> = asked
+        let obligations = self.instantiate_open(checked, &checked.reached, CalleeStops::Possible);
+        let spoken_of: Vec<Condition> = obligations
             .iter()
-            .flat_map(|one| [one.guard.clone(), checked.obligations[one.number].condition.clone()])
+            .flat_map(|obligation| [obligation.guard.clone(), checked.obligations[obligation.number].condition.clone()])
             .collect();
         let context = self.store.relevant(&checked.reached, &spoken_of);
-        let binding = asked.iter().filter(|one| checked.obligations[one.number].tolerance.is_none());
-        let facts = binding.flat_map(|one| one.facts(&checked.reached).map(|fact| (one.number, fact))).collect();
-        let guards: Vec<Condition> = asked.iter().map(|one| one.guard.clone()).collect();
-        let (parts, has_all) = together(&asked);
+        let binding =
+            obligations.iter().filter(|obligation| checked.obligations[obligation.number].tolerance.is_none());
+        let facts = binding
+            .flat_map(|obligation| obligation.facts(&checked.reached).map(|fact| (obligation.number, fact)))
+            .collect();
+        let guards: Vec<Condition> = obligations.iter().map(|obligation| obligation.guard.clone()).collect();
+        let (parts, has_all) = together(&obligations);
         checked.parts = parts.clone();
         let mut premises: Vec<Condition> = std::iter::once(context.clone()).chain(wanted(operands, &guards)).collect();
         // If some values satisfy all obligations, only an equality can still be reported.
-        let everything = self.with_known(premises.iter().chain(&parts).cloned(), true);
+        let full_query = self.with_known(premises.iter().chain(&parts).cloned(), true);
         // Usually the same query shows that no equality is forced either.
         let unequal = self.unequal_extents(arrays, &parts);
-        let needs_no_equality = self.solver.is_possible(&[everything.as_slice(), &unequal].concat());
-        let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&everything);
+        let needs_no_equality = self.solver.is_possible(&[full_query.as_slice(), &unequal].concat());
+        let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&full_query);
         // One call need not reach all statements of the callee.
-        let is_own =
-            |one: &&InstantiatedObligation| !matches!(checked.obligations[one.number].subject, Subject::Callee { .. });
-        let own: Vec<Condition> =
-            asked.iter().filter(|one| !can_hold && is_own(one)).map(|one| one.guard.clone()).collect();
+        let is_direct = |obligation: &&InstantiatedObligation| {
+            !matches!(checked.obligations[obligation.number].subject, Subject::Callee { .. })
+        };
+        let direct_guards: Vec<Condition> = obligations
+            .iter()
+            .filter(|obligation| !can_hold && is_direct(obligation))
+            .map(|obligation| obligation.guard.clone())
+            .collect();
         let is_empty = !(can_hold && has_all) && self.has_empty(&context, operands);
-        let (operands, guards, own) =
-            if is_empty { (&[][..], Vec::new(), Vec::new()) } else { (operands, guards, own) };
+        let (operands, guards, direct_guards) =
+            if is_empty { (&[][..], Vec::new(), Vec::new()) } else { (operands, guards, direct_guards) };
         if !(can_hold && has_all)
-            && let Some(verdict) = self.failing(checked, &context, operands, asked)
+            && let Some(verdict) = self.failing(checked, &context, operands, obligations)
         {
             checked.verdict = verdict;
             return Vec::new();
         }
         let guarded = Condition::all([checked.reached.clone()].into_iter().chain(guards.iter().cloned()));
         if !can_hold {
-            let together = self.premises(&context, operands, &own);
-            if let Some(verdict) = self.contradicting(&together, &parts, &guarded) {
-                checked.earlier = self.contradicting_facts(&[together, parts].concat());
+            let joint_premises = self.premises(&context, operands, &direct_guards);
+            if let Some(verdict) = self.contradicting(&joint_premises, &parts, &guarded) {
+                checked.earlier = self.contradicting_facts(&[joint_premises, parts].concat());
                 checked.verdict = verdict;
                 return Vec::new();
             }
@@ -292,9 +309,9 @@ impl ObligationChecker<'_> {
         if arrays.named.is_empty() || !checked.chain.iter().any(may_stop) {
             return None;
         }
-        let reached = self.exits.in_each_iteration(&self.store.places, &checked.reached, &checked.chain);
-        let asked = self.instantiate_open(checked, &reached, CalleeStops::Ignored);
-        let (parts, _) = together(&asked);
+        let path_condition = self.exits.in_each_iteration(&self.store.places, &checked.reached, &checked.chain);
+        let obligations = self.instantiate_open(checked, &path_condition, CalleeStops::Ignored);
+        let (parts, _) = together(&obligations);
         // The same instances cannot force anything new.
         if parts == checked.parts {
             return None;
@@ -303,45 +320,45 @@ impl ObligationChecker<'_> {
             .iter()
             .map(|premise| self.exits.in_each_iteration(&self.store.places, premise, &checked.chain))
             .collect();
-        self.forced_equality(&reached, &premises, &parts, arrays)
+        self.forced_equality(&path_condition, &premises, &parts, arrays)
     }
 
     /// Instantiates the open obligations of a statement. Equal obligations share their instances.
     fn instantiate_open(
         &mut self,
         checked: &CheckedStatement,
-        reached: &Condition,
+        path_condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<InstantiatedObligation> {
-        let mut all: Vec<InstantiatedObligation> = Vec::with_capacity(checked.open.len());
-        let mut firsts = FxHashMap::default();
+        let mut obligations: Vec<InstantiatedObligation> = Vec::with_capacity(checked.open.len());
+        let mut first_indices = FxHashMap::default();
         for &number in &checked.open {
             let Obligation { guard, condition, regions, .. } = &checked.obligations[number];
-            let first = *firsts.entry((guard, condition, regions)).or_insert(all.len());
-            let equal = all.get(first).map(|equal| InstantiatedObligation { number, ..equal.clone() });
-            all.push(equal.unwrap_or_else(|| self.instantiate(checked, reached, number, stops)));
+            let first = *first_indices.entry((guard, condition, regions)).or_insert(obligations.len());
+            let equal = obligations.get(first).map(|equal| InstantiatedObligation { number, ..equal.clone() });
+            obligations.push(equal.unwrap_or_else(|| self.instantiate(checked, path_condition, number, stops)));
         }
-        all
+        obligations
     }
 
-    /// Instantiates an obligation for the first and last iterations of its loops, under the path condition `reached`.
+    /// Instantiates an obligation for the first and last iterations of its loops, under the path condition `path_condition`.
     fn instantiate(
         &mut self,
         checked: &CheckedStatement,
-        reached: &Condition,
+        path_condition: &Condition,
         number: usize,
         stops: CalleeStops,
     ) -> InstantiatedObligation {
         let obligation = &checked.obligations[number];
         let chain: Vec<LoopRegionId> = checked.chain.iter().chain(&obligation.regions).copied().collect();
-        let reached = Condition::all([reached.clone(), obligation.guard.clone()]);
-        let mut instances = self.store.instances(&chain, &reached, &obligation.condition, stops);
+        let guarded_path = Condition::all([path_condition.clone(), obligation.guard.clone()]);
+        let mut instances = self.store.instances(&chain, &guarded_path, &obligation.condition, stops);
         // The instances apply only under the guard, which other parts of the statement need not share.
         for instance in &mut instances {
             instance.condition = Condition::implies(&obligation.guard, instance.condition.clone());
         }
-        let here = Condition::implies(&obligation.guard, obligation.condition.clone());
-        InstantiatedObligation { number, guard: obligation.guard.clone(), here, instances }
+        let guarded_condition = Condition::implies(&obligation.guard, obligation.condition.clone());
+        InstantiatedObligation { number, guard: obligation.guard.clone(), here: guarded_condition, instances }
     }
 
     /// Returns a failing verdict for the first obligation that fails without regard to the statement's other
@@ -351,27 +368,27 @@ impl ObligationChecker<'_> {
         checked: &CheckedStatement,
         context: &Condition,
         operands: &[Term],
-        asked: Vec<InstantiatedObligation>,
+        obligations: Vec<InstantiatedObligation>,
     ) -> Option<Verdict> {
-        for InstantiatedObligation { number, guard, here, instances } in asked {
+        for InstantiatedObligation { number, guard, here: guarded_condition, instances } in obligations {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
             let parts: Vec<Condition> =
-                instances.iter().map(|instance| instance.condition.clone()).chain([here]).collect();
+                instances.iter().map(|instance| instance.condition.clone()).chain([guarded_condition]).collect();
             let question = self.with_known(premises.iter().chain(&parts).cloned(), false);
             if !self.solver.is_impossible(&question) {
                 continue;
             }
             // A loop-invariant failure is not attributed to an iteration.
-            let varies = checked.obligations[number]
+            let is_loop_dependent = checked.obligations[number]
                 .condition
-                .any_place(&mut |place| self.store.places.info(place).region != LoopRegionId::default());
-            let guilty = instances.into_iter().filter(|_| varies).find(|instance| {
+                .any_place(&mut |variable| self.store.places.info(variable).region != LoopRegionId::default());
+            let failing_instance = instances.into_iter().filter(|_| is_loop_dependent).find(|instance| {
                 let question = self.with_known(premises.iter().cloned().chain([instance.condition.clone()]), false);
                 self.solver.is_impossible(&question)
             });
-            let reached = Condition::all([checked.reached.clone(), guard]);
-            let gap = self.gap(&reached, &parts);
-            return Some(gap.map_or(Verdict::Fails(number, guilty), Verdict::Undecided));
+            let guarded_path = Condition::all([checked.reached.clone(), guard]);
+            let gap = self.gap(&guarded_path, &parts);
+            return Some(gap.map_or(Verdict::Fails(number, failing_instance), Verdict::Undecided));
         }
         None
     }
@@ -386,9 +403,9 @@ impl ObligationChecker<'_> {
             return None;
         }
         let with_facts = !contradicts(false);
-        let reached = guarded.conjuncts().iter().cloned();
-        let alone = self.with_known(premises.iter().cloned().chain(reached), with_facts);
-        let is_reached = !self.solver.is_impossible(&alone);
+        let path_conjuncts = guarded.conjuncts().iter().cloned();
+        let reachability_query = self.with_known(premises.iter().cloned().chain(path_conjuncts), with_facts);
+        let is_reached = !self.solver.is_impossible(&reachability_query);
         let gap = if is_reached { self.gap(guarded, parts) } else { Some(Gap::Unreached) };
         Some(gap.map_or(Verdict::Contradicts(with_facts), Verdict::Undecided))
     }

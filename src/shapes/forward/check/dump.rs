@@ -14,9 +14,9 @@ pub fn dump(
     text: &dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
 ) -> String {
     let mut out = String::new();
-    for of in checked {
-        let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[of.statement].span).1.line;
-        let verdict = match &of.verdict {
+    for statement in checked {
+        let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[statement.statement].span).1.line;
+        let verdict = match &statement.verdict {
             Verdict::Holds => "holds".to_owned(),
             Verdict::Fails(number, _) => format!("fails (obligation {})", number + 1),
             Verdict::Contradicts(_) => "contradicts".to_owned(),
@@ -26,8 +26,8 @@ pub fn dump(
             Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.store.places)),
         };
         let _ = writeln!(out, "line {line}: {verdict}");
-        for (number, obligation) in of.obligations.iter().enumerate() {
-            let mark = if of.open.contains(&number) { "open" } else { "holds" };
+        for (number, obligation) in statement.obligations.iter().enumerate() {
+            let mark = if statement.open.contains(&number) { "open" } else { "holds" };
             let _ = writeln!(out, "  {} {}: {} [{mark}]", number + 1, obligation.rule.code, text(unit, obligation));
         }
     }

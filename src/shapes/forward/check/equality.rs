@@ -48,17 +48,17 @@ impl Candidate {
         left: (usize, Term),
         right: Option<(usize, Term)>,
     ) -> Option<Self> {
-        let other = right.as_ref().map_or(constant(1), |(_, term)| term.clone());
-        let equal = Condition::equal(&left.1, &other)?;
-        let far = if right.is_some() {
-            let moved = |slack: i64| other.clone().checked_add_constant(slack);
-            store.within(&left.1, &moved(-MAX_SLACK)?, Some(&moved(MAX_SLACK)?))?.not()
+        let right_extent = right.as_ref().map_or(constant(1), |(_, term)| term.clone());
+        let equal = Condition::equal(&left.1, &right_extent)?;
+        let far_apart_condition = if right.is_some() {
+            let with_slack = |slack: i64| right_extent.clone().checked_add_constant(slack);
+            store.within(&left.1, &with_slack(-MAX_SLACK)?, Some(&with_slack(MAX_SLACK)?))?.not()
         } else {
             equal.not()
         };
         let is_open = !matches!(equal, Condition::True | Condition::False);
         let equality = Equality { array: array.name.clone(), left, right, slack: 0 };
-        is_open.then_some(Candidate { equality, other, far })
+        is_open.then_some(Candidate { equality, other: right_extent, far: far_apart_condition })
     }
 }
 
@@ -66,50 +66,53 @@ impl ObligationChecker<'_> {
     /// Returns an equality that the obligations force between two extents of an array, or between an extent and 1.
     pub(super) fn forced_equality(
         &mut self,
-        reached: &Condition,
+        path_condition: &Condition,
         premises: &[Condition],
         parts: &[Condition],
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
-        let asked: Vec<Condition> = premises.iter().chain(parts).chain([reached]).cloned().collect();
-        let known = self.known_of(&asked, true);
-        let with_parts: Vec<Condition> = asked.into_iter().chain(known.iter().cloned()).collect();
+        let conditions: Vec<Condition> = premises.iter().chain(parts).chain([path_condition]).cloned().collect();
+        let known_conditions = self.known_of(&conditions, true);
+        let with_parts: Vec<Condition> = conditions.into_iter().chain(known_conditions.iter().cloned()).collect();
         let mut candidates = self.candidates(arrays, parts);
         // Nothing follows for extents that the obligations do not mention.
-        candidates.retain(|one| !one.far.any_place(&mut |place| !with_parts.iter().any(|part| part.mentions(place))));
+        candidates.retain(|candidate| {
+            !candidate.far.any_place(&mut |variable| !with_parts.iter().any(|part| part.mentions(variable)))
+        });
         // Usually no equality is forced, and one query shows that all can be violated together.
         let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far)).cloned();
         if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&[Condition::all(all_far)]) {
             return None;
         }
-        for Candidate { mut equality, other, far } in candidates {
-            if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far]))]) {
+        for Candidate { mut equality, other: right_extent, far: far_apart_condition } in candidates {
+            if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far_apart_condition]))]) {
                 continue;
             }
             if equality.right.is_some() {
-                equality.slack = self.forced_slack(&with_parts, &equality.left.1, &other);
+                equality.slack = self.forced_slack(&with_parts, &equality.left.1, &right_extent);
             }
             // After a test that selects the small cases, the number is just the opposite bound.
-            if self.is_small_case(reached, &equality.left.1, &other) {
+            if self.is_small_case(path_condition, &equality.left.1, &right_extent) {
                 continue;
             }
             // The shape comes from a caller or from unmodelled code, so requiring a fixed size in each dimension is a
             // contract.
-            let is_given = self.is_given(&equality.left.1) && self.is_given(&other);
-            if is_given && self.only_value(&Condition::all(with_parts.iter().cloned()), &other).is_some() {
+            let are_external = self.is_given(&equality.left.1) && self.is_given(&right_extent);
+            if are_external && self.only_value(&Condition::all(with_parts.iter().cloned()), &right_extent).is_some() {
                 continue;
             }
             // Contradictory premises imply everything.
-            let large = Condition::at_most(&constant(LARGE), &other).filter(|_| equality.slack > 0);
+            let large = Condition::at_most(&constant(LARGE), &right_extent).filter(|_| equality.slack > 0);
             let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(large);
             if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;
             }
             // An equality that follows from earlier statements alone is not reported here.
             let unequal = equality.condition().not();
-            let without = premises.iter().chain(&known).chain([reached]).cloned().chain([unequal]);
-            let without = Condition::all(without);
-            if matches!(self.solver.satisfiable(&without), Satisfiable::Model(_)) {
+            let prior_conditions =
+                premises.iter().chain(&known_conditions).chain([path_condition]).cloned().chain([unequal]);
+            let prior_query = Condition::all(prior_conditions);
+            if matches!(self.solver.satisfiable(&prior_query), Satisfiable::Model(_)) {
                 return Some(equality);
             }
         }
@@ -124,35 +127,38 @@ impl ObligationChecker<'_> {
     /// Returns the possible equalities between extents that the obligations mention. The extents come from the
     /// statement's arrays and the unit's dummy arrays.
     fn candidates(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Candidate> {
-        let CandidateArrays { named, dummies } = arrays;
-        let arrays = || named.iter().filter(|array| !array.is_contract);
+        let CandidateArrays { named: named_arrays, dummies } = arrays;
+        let arrays = || named_arrays.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
         for array in arrays().chain(dummies.iter()) {
-            for (at, left) in known_extents(array).enumerate() {
-                pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
+            for (index, left) in known_extents(array).enumerate() {
+                pairs.extend(known_extents(array).skip(index + 1).map(|right| (array, left, Some(right))));
             }
         }
         // A size that must equal a constant is not reported for an array that the statement does not name.
         pairs.retain(|&(array, left, right)| {
-            arrays().any(|one| one.name == array.name)
+            arrays().any(|named_array| named_array.name == array.name)
                 || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
         });
         pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
-        let is_spoken_of = |term| any_place(term, &mut |place| parts.iter().any(|part| part.mentions(place)));
-        let one = constant(1);
-        let mut met = FxHashSet::default();
+        let is_spoken_of = |term| any_place(term, &mut |variable| parts.iter().any(|part| part.mentions(variable)));
+        let unit_extent = constant(1);
+        let mut seen_pairs = FxHashSet::default();
         pairs.retain(|&(_, (_, left), right)| {
-            let other = right.map_or(&one, |(_, extent)| extent);
+            let right_extent = right.map_or(&unit_extent, |(_, extent)| extent);
             // An unmodelled ALLOCATE or assignment may have given the array this shape.
-            let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(other);
-            let is_given_so =
-                || self.is_given(left) && self.is_given(other) && are_both_equal_to_another(parts, left, other);
-            met.insert((left.min(other), left.max(other)))
-                && (is_spoken_of(left) || is_spoken_of(other))
+            let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(right_extent);
+            let is_given_so = || {
+                self.is_given(left)
+                    && self.is_given(right_extent)
+                    && are_both_equal_to_another(parts, left, right_extent)
+            };
+            seen_pairs.insert((left.min(right_extent), left.max(right_extent)))
+                && (is_spoken_of(left) || is_spoken_of(right_extent))
                 && !is_made_so()
                 && !is_given_so()
-                && !self.is_contract(left, other, named)
-                && !self.may_be_equal_by_definition(left, other)
+                && !self.is_contract(left, right_extent, named_arrays)
+                && !self.may_be_equal_by_definition(left, right_extent)
         });
         let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
         pairs
@@ -163,10 +169,10 @@ impl ObligationChecker<'_> {
 
     /// Returns the largest difference between two terms under the given conditions. The difference is already known to
     /// be at most `MAX_SLACK`.
-    fn forced_slack(&mut self, under: &[Condition], left: &Term, right: &Term) -> i64 {
+    fn forced_slack(&mut self, conditions: &[Condition], left: &Term, right: &Term) -> i64 {
         let mut is_forced = |slack: i64| {
-            within(left, right, slack).is_some_and(|near| {
-                self.solver.is_impossible(&[Condition::all(under.iter().cloned().chain([near.not()]))])
+            within(left, right, slack).is_some_and(|within_slack| {
+                self.solver.is_impossible(&[Condition::all(conditions.iter().cloned().chain([within_slack.not()]))])
             })
         };
         let (mut below, mut slack) = (-1, MAX_SLACK);
@@ -179,14 +185,14 @@ impl ObligationChecker<'_> {
 
     /// Returns whether a statement is reached only when an extent is at most the constant that it must equal, as under
     /// `if (n <= 1)`. The required equality is then not suspicious.
-    fn is_small_case(&mut self, reached: &Condition, left: &Term, right: &Term) -> bool {
+    fn is_small_case(&mut self, path_condition: &Condition, left: &Term, right: &Term) -> bool {
         let (extent, number) = match (left.as_constant(), right.as_constant()) {
             (None, Some(_)) => (left, right),
             (Some(_), None) => (right, left),
             _ => return false,
         };
-        let Some(more) = Condition::less(number, extent) else { return false };
-        let question = self.with_known([reached.clone(), more], false);
+        let Some(exceeds_number) = Condition::less(number, extent) else { return false };
+        let question = self.with_known([path_condition.clone(), exceeds_number], false);
         self.solver.is_impossible(&question)
     }
 
@@ -195,10 +201,12 @@ impl ObligationChecker<'_> {
     /// matrices do.
     fn is_contract(&self, left: &Term, right: &Term, arrays: &[NamedArray]) -> bool {
         let is_on_entry = |extent: &Term| self.is_given(extent) && !self.is_made_unseen(extent);
-        let is_side = |extent: &Term| any_place(extent, &mut |place| [left, right].contains(&&place_term(place)));
+        let is_side = |extent: &Term| any_place(extent, &mut |variable| [left, right].contains(&&place_term(variable)));
         let is_square = |array: &NamedArray| {
             let mut sides = known_extents(array).filter(|(_, extent)| is_side(extent));
-            sides.any(|(at, side)| known_extents(array).any(|(other, extent)| other != at && extent == side))
+            sides.any(|(dimension, side)| {
+                known_extents(array).any(|(other_dimension, extent)| other_dimension != dimension && extent == side)
+            })
         };
         is_on_entry(left) && is_on_entry(right) && arrays.iter().any(is_square)
     }
@@ -207,24 +215,26 @@ impl ObligationChecker<'_> {
     /// constant of unknown value, or both come from the same pointer or function.
     fn may_be_equal_by_definition(&self, left: &Term, right: &Term) -> bool {
         let [left, right] = [left, right].map(|extent| {
-            let mut places = Vec::new();
-            places_of(extent, &mut places);
-            places
+            let mut variables = Vec::new();
+            places_of(extent, &mut variables);
+            variables
         });
-        let is_reread = |&one: &SymbolicVariable| {
-            right
-                .iter()
-                .any(|&other| other != one && self.store.places.info(other).text == self.store.places.info(one).text)
+        let is_reread = |&left_variable: &SymbolicVariable| {
+            right.iter().any(|&right_variable| {
+                right_variable != left_variable
+                    && self.store.places.info(right_variable).text == self.store.places.info(left_variable).text
+            })
         };
-        left.iter().chain(&right).any(|&place| self.entry.may_be_named_constant(place)) || left.iter().any(is_reread)
+        left.iter().chain(&right).any(|&variable| self.entry.may_be_named_constant(variable))
+            || left.iter().any(is_reread)
     }
 
     /// Returns whether an extent was set by code that is not visible here: it is an extent on entry, or results from an
     /// unmodelled change of shape.
     fn is_given(&self, extent: &Term) -> bool {
-        let is_of_entry = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
+        let is_entry_extent = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
         self.is_made_unseen(extent)
-            || matches!(self.origin(extent), Some(PlaceOrigin::Entry(entry)) if is_of_entry(entry))
+            || matches!(self.origin(extent), Some(PlaceOrigin::Entry(entry)) if is_entry_extent(entry))
     }
 
     /// Returns whether an extent results from an unmodelled change of shape.
@@ -235,7 +245,7 @@ impl ObligationChecker<'_> {
     /// Returns the origin of a term that is a single symbolic variable.
     fn origin(&self, term: &Term) -> Option<&PlaceOrigin> {
         match term.single_term() {
-            Some((Atom::SymbolicVariable(place), 1)) => Some(&self.store.places.info(*place).origin),
+            Some((Atom::SymbolicVariable(variable), 1)) => Some(&self.store.places.info(*variable).origin),
             _ => None,
         }
     }
@@ -248,7 +258,7 @@ fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
 
 /// Returns whether two extents are each required to equal the same third term, which makes the equality intentional.
 fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
-    let others = |extent: &Term| -> BTreeSet<Term> {
+    let equal_terms = |extent: &Term| -> BTreeSet<Term> {
         let zeros = parts
             .iter()
             .flat_map(Condition::conjuncts)
@@ -259,5 +269,5 @@ fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> 
         });
         solved.collect()
     };
-    !others(left).is_disjoint(&others(right))
+    !equal_terms(left).is_disjoint(&equal_terms(right))
 }

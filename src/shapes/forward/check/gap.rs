@@ -13,28 +13,30 @@ use crate::forward::store::{Aspect, PlaceOrigin, truths};
 impl ObligationChecker<'_> {
     /// Returns a reason to leave the verdict undecided if an unmodelled part of the path condition depends on the same
     /// variables as the obligations in `parts`.
-    pub(super) fn gap(&mut self, reached: &Condition, parts: &[Condition]) -> Option<Gap> {
-        let mut wanted: Option<BTreeSet<SymbolicVariable>> = None;
-        for part in reached.conjuncts() {
-            let mut places = Vec::new();
-            part.places(&mut places);
-            let depends = self.store.closure(std::slice::from_ref(part));
+    pub(super) fn gap(&mut self, path_condition: &Condition, parts: &[Condition]) -> Option<Gap> {
+        let mut relevant_variables: Option<BTreeSet<SymbolicVariable>> = None;
+        for part in path_condition.conjuncts() {
+            let mut variables = Vec::new();
+            part.places(&mut variables);
+            let dependencies = self.store.closure(std::slice::from_ref(part));
             let sources = self.booleans_in(part);
-            let opaque = sources.iter().copied().find(|&place| self.store.is_opaque(place));
+            let opaque = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
             let is_truth = opaque.is_some();
             // An unmodelled number also has inputs.
             let read: Vec<SymbolicVariable> =
-                places.iter().flat_map(|&place| self.store.inputs_of(place)).copied().collect();
+                variables.iter().flat_map(|&variable| self.store.inputs_of(variable)).copied().collect();
             if !is_truth && !read.is_empty() {
-                let wanted = wanted.get_or_insert_with(|| self.store.closure(parts));
-                if read.iter().any(|place| wanted.contains(place)) {
-                    return places.into_iter().find(|&place| self.store.is_opaque(place)).map(Gap::Opaque);
+                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.closure(parts));
+                if read.iter().any(|variable| relevant_variables.contains(variable)) {
+                    return variables.into_iter().find(|&variable| self.store.is_opaque(variable)).map(Gap::Opaque);
                 }
             }
             if is_truth {
-                let wanted = wanted.get_or_insert_with(|| self.store.closure(parts));
-                let others = depends.iter().filter(|&&place| !self.store.is_opaque(place) || !sources.contains(&place));
-                if others.into_iter().any(|place| wanted.contains(place)) {
+                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.closure(parts));
+                let other_dependencies = dependencies
+                    .iter()
+                    .filter(|&&variable| !self.store.is_opaque(variable) || !sources.contains(&variable));
+                if other_dependencies.into_iter().any(|variable| relevant_variables.contains(variable)) {
                     return opaque.map(Gap::Opaque);
                 }
             }
@@ -51,47 +53,54 @@ impl ObligationChecker<'_> {
     /// the equality. Returns `None` if some path to the statement has no such test.
     pub(super) fn gap_of_equality(
         &mut self,
-        reached: &Condition,
+        path_condition: &Condition,
         parts: &[Condition],
         equality: &Condition,
     ) -> Option<Gap> {
         // An unmodelled truth value may depend on sizes, unless it is a test of data.
-        let is_of_data = |place: SymbolicVariable| match &self.store.places.info(place).origin {
+        let is_data_test = |variable: SymbolicVariable| match &self.store.places.info(variable).origin {
             PlaceOrigin::Data(_) => true,
             PlaceOrigin::Entry(entry) => entry.aspect == Aspect::Present,
             PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Counted | PlaceOrigin::Joined => false,
         };
-        let unknown = truths(reached).into_iter().find(|&place| !is_of_data(place));
-        let gap = self.gap(reached, parts).or(unknown.map(Gap::Opaque))?;
-        let wanted = self.store.closure(parts);
-        let known = self.without_unknown(reached, &wanted);
-        let question = self.store.with_definitions(Condition::all([known, equality.not()]));
+        let unknown = truths(path_condition).into_iter().find(|&variable| !is_data_test(variable));
+        let gap = self.gap(path_condition, parts).or(unknown.map(Gap::Opaque))?;
+        let relevant_variables = self.store.closure(parts);
+        let modelled_condition = self.without_unknown(path_condition, &relevant_variables);
+        let question = self.store.with_definitions(Condition::all([modelled_condition, equality.not()]));
         (!matches!(self.solver.satisfiable(&question), Satisfiable::Model(_))).then_some(gap)
     }
 
     /// Returns a condition that implies `condition` and contains no unmodelled value that may depend on the variables
-    /// in `wanted`.
-    fn without_unknown(&mut self, condition: &Condition, wanted: &BTreeSet<SymbolicVariable>) -> Condition {
+    /// in `relevant_variables`.
+    fn without_unknown(&mut self, condition: &Condition, relevant_variables: &BTreeSet<SymbolicVariable>) -> Condition {
         match condition {
-            Condition::All(parts) => Condition::all(parts.iter().map(|part| self.without_unknown(part, wanted))),
-            Condition::Any(parts) => Condition::any(parts.iter().map(|part| self.without_unknown(part, wanted))),
+            Condition::All(parts) => {
+                Condition::all(parts.iter().map(|part| self.without_unknown(part, relevant_variables)))
+            }
+            Condition::Any(parts) => {
+                Condition::any(parts.iter().map(|part| self.without_unknown(part, relevant_variables)))
+            }
             Condition::Logical(..) | Condition::Compare(..) => {
-                let mut places = Vec::new();
-                condition.places(&mut places);
-                let sources = self.store.defined_by(places);
+                let mut variables = Vec::new();
+                condition.places(&mut variables);
+                let sources = self.store.defined_by(variables);
                 let is_truth = matches!(condition, Condition::Logical(..));
-                let depends = |place: &SymbolicVariable| {
-                    let reads = self.store.inputs_of(*place);
-                    match &self.store.places.info(*place).origin {
-                        PlaceOrigin::Data(_) => reads.iter().any(|read| wanted.contains(read)),
-                        PlaceOrigin::Opaque(_) => is_truth || reads.iter().any(|read| wanted.contains(read)),
+                let is_dependent = |variable: &SymbolicVariable| {
+                    let reads = self.store.inputs_of(*variable);
+                    match &self.store.places.info(*variable).origin {
+                        PlaceOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
+                        PlaceOrigin::Opaque(_) => {
+                            is_truth || reads.iter().any(|read| relevant_variables.contains(read))
+                        }
                         PlaceOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
                         PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => false,
                     }
                 };
                 let leading: Vec<_> =
-                    sources.iter().filter_map(|it| self.exits.leading_to_calls.get(it)).cloned().collect();
-                let may_depend = sources.iter().any(depends) || !self.store.closure(&leading).is_disjoint(wanted);
+                    sources.iter().filter_map(|source| self.exits.leading_to_calls.get(source)).cloned().collect();
+                let may_depend =
+                    sources.iter().any(is_dependent) || !self.store.closure(&leading).is_disjoint(relevant_variables);
                 if may_depend { Condition::False } else { condition.clone() }
             }
             Condition::True | Condition::False => condition.clone(),

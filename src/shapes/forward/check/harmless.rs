@@ -11,29 +11,29 @@ impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
     /// argument.
     pub fn exceeds_tolerance(&mut self, checked: &CheckedStatement, obligation: &Obligation) -> bool {
-        let Some(Tolerance::UnusedSurplus(fits)) = &obligation.tolerance else { return false };
-        let reached = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
+        let Some(Tolerance::UnusedSurplus(fit_condition)) = &obligation.tolerance else { return false };
+        let guarded_path = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
         let chain = [checked.chain.as_slice(), &obligation.regions].concat();
         let instances = self
             .store
-            .instances(&chain, &reached, fits, CalleeStops::Possible)
+            .instances(&chain, &guarded_path, fit_condition, CalleeStops::Possible)
             .into_iter()
             .map(|instance| instance.condition);
-        let context = self.store.relevant(&reached, std::slice::from_ref(fits));
-        let question = self.with_known(instances.chain([context, fits.clone()]), false);
+        let context = self.store.relevant(&guarded_path, std::slice::from_ref(fit_condition));
+        let question = self.with_known(instances.chain([context, fit_condition.clone()]), false);
         self.solver.is_impossible(&question)
     }
 
     /// If the verdict blames an obligation whose violation may be harmless, blames a harmful obligation of the same
     /// statement instead, if there is one.
     pub(super) fn blame_harmful(&mut self, checked: &mut CheckedStatement) {
-        let Verdict::Fails(blamed, _) = checked.verdict else { return };
-        if checked.obligations[blamed].tolerance.is_none() {
+        let Verdict::Fails(blamed_index, _) = checked.verdict else { return };
+        if checked.obligations[blamed_index].tolerance.is_none() {
             return;
         }
         let harmful =
-            checked.open.iter().copied().find(|&at| self.exceeds_tolerance(checked, &checked.obligations[at]));
-        if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed) {
+            checked.open.iter().copied().find(|&index| self.exceeds_tolerance(checked, &checked.obligations[index]));
+        if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed_index) {
             checked.verdict = Verdict::Fails(harmful, None);
         }
     }
@@ -41,24 +41,27 @@ impl ObligationChecker<'_> {
     /// Returns whether a verdict assumes that a loop in a callee runs, although the loop would run only if a size were
     /// zero or negative. For example, `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
     pub(super) fn rests_on_empty_loop(&mut self, checked: &CheckedStatement) -> bool {
-        let blamed =
+        let blamed_indices =
             if let Verdict::Fails(number, _) = &checked.verdict { std::slice::from_ref(number) } else { &checked.open };
-        let mut obligations = blamed.iter().map(|&at| &checked.obligations[at]);
+        let mut obligations = blamed_indices.iter().map(|&index| &checked.obligations[index]);
         obligations.any(|obligation| {
             matches!(obligation.subject, Subject::Callee { .. })
                 && self.needs_size_below_one(&checked.reached, &obligation.guard)
         })
     }
 
-    fn needs_size_below_one(&mut self, reached: &Condition, guard: &Condition) -> bool {
+    fn needs_size_below_one(&mut self, path_condition: &Condition, guard: &Condition) -> bool {
         let (mut sizes, truths) = (Vec::new(), truths(guard));
         guard.places(&mut sizes);
-        sizes.retain(|place| !truths.contains(place) && self.store.places.info(*place).origin != PlaceOrigin::Counted);
+        sizes.retain(|variable| {
+            !truths.contains(variable) && self.store.places.info(*variable).origin != PlaceOrigin::Counted
+        });
         if sizes.is_empty() {
             return false;
         }
         let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &place_term(size)));
-        let context = Condition::all(positive.chain([self.store.relevant(reached, std::slice::from_ref(guard))]));
+        let context =
+            Condition::all(positive.chain([self.store.relevant(path_condition, std::slice::from_ref(guard))]));
         let with_guard = self.with_known([context.clone(), guard.clone()], false);
         let without_guard = self.with_known([context], false);
         self.solver.is_impossible(&with_guard) && !self.solver.is_impossible(&without_guard)

@@ -46,8 +46,8 @@ pub struct Equality {
 impl Equality {
     /// Returns the equality as a condition.
     pub fn condition(&self) -> Condition {
-        let other = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
-        within(&self.left.1, &other, self.slack).unwrap_or(Condition::False)
+        let right_extent = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
+        within(&self.left.1, &right_extent, self.slack).unwrap_or(Condition::False)
     }
 }
 
@@ -95,16 +95,15 @@ impl CheckedStatement {
     pub fn leaves_bounds_of(&self) -> Option<&str> {
         let Verdict::Fails(number, _) = &self.verdict else { return None };
         match &self.obligations[*number].subject {
-            Subject::Subscript(of) => Some(&of.array),
+            Subject::Subscript(subscript) => Some(&subscript.array),
             Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => None,
         }
     }
 
     /// Counts the subscripts of an array that are not always within its bounds.
     pub fn open_subscripts_of(&self, name: &str) -> usize {
-        let is_of_array =
-            |&&number: &&usize| matches!(&self.obligations[number].subject, Subject::Subscript(of) if of.array == name);
-        self.open.iter().filter(is_of_array).count()
+        let belongs_to_array = |&&number: &&usize| matches!(&self.obligations[number].subject, Subject::Subscript(subscript) if subscript.array == name);
+        self.open.iter().filter(belongs_to_array).count()
     }
 }
 
@@ -126,10 +125,10 @@ pub enum Gap {
 
 impl Gap {
     /// Formats the reason as a clause.
-    pub fn text(self, places: &Places) -> String {
+    pub fn text(self, variables: &Places) -> String {
         match self {
             Gap::Limit => "the limit on solver queries for this procedure was reached".to_owned(),
-            Gap::Opaque(place) => format!("depends on '{}', whose value is unknown", places.info(place).text),
+            Gap::Opaque(variable) => format!("depends on '{}', whose value is unknown", variables.info(variable).text),
             Gap::Unreached => "no input is known to reach the statement".to_owned(),
         }
     }

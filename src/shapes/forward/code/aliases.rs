@@ -21,8 +21,8 @@ impl<'t> UnitCode<'t> {
     /// is allocatable and not a structure.
     pub fn assigned_array(&self, id: StatementId, kind: &'t StatementKind) -> Option<(&'t Reference, &'t Expression)> {
         let StatementKind::Assignment { target, value } = kind else { return None };
-        let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
-        let is_reshaped = is_whole && self.is_allocatable(id, target) && !self.is_structure(id, target);
+        let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
+        let is_reshaped = is_whole_array && self.is_allocatable(id, target) && !self.is_structure(id, target);
         is_reshaped.then_some((target, value))
     }
 
@@ -95,7 +95,7 @@ impl<'t> UnitCode<'t> {
 
     /// Returns the aliases that ASSOCIATE creates for a variable or its parts.
     pub fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
-        let others = self.associations.iter().filter_map(|(name, selector)| {
+        let aliases = self.associations.iter().filter_map(|(name, selector)| {
             if *name == key.symbol {
                 return Some(ArrayKey {
                     symbol: selector.symbol,
@@ -103,13 +103,13 @@ impl<'t> UnitCode<'t> {
                 });
             }
             let overlaps = selector.symbol == key.symbol
-                && selector.components.iter().zip(&key.components).all(|(one, other)| one == other);
+                && selector.components.iter().zip(&key.components).all(|(left, right)| left == right);
             overlaps.then(|| ArrayKey {
                 symbol: *name,
                 components: key.components.iter().skip(selector.components.len()).copied().collect(),
             })
         });
-        others.collect()
+        aliases.collect()
     }
 
     /// Returns the variables and components that may alias a variable. Aliasing is possible if either variable is an
@@ -117,12 +117,13 @@ impl<'t> UnitCode<'t> {
     pub fn aliases(&self, symbol: SymbolId) -> Vec<ArrayKey> {
         let mut aliases = self.associated_with(&ArrayKey::new(symbol, &[]));
         let is_seen_twice = |symbol: SymbolId| {
-            let of = self.resolved.symbol(symbol);
-            of.is_pointer || of.is_target
+            let variable = self.resolved.symbol(symbol);
+            variable.is_pointer || variable.is_target
         };
         if is_seen_twice(symbol) {
-            let others = self.mentioned.symbols().filter(|&other| other != symbol && is_seen_twice(other));
-            aliases.extend(others.map(|other| ArrayKey::new(other, &[])));
+            let candidates =
+                self.mentioned.symbols().filter(|&candidate| candidate != symbol && is_seen_twice(candidate));
+            aliases.extend(candidates.map(|alias| ArrayKey::new(alias, &[])));
         }
         aliases
     }

@@ -24,26 +24,26 @@ impl<'t> UnitCode<'t> {
         }
         let sites = callees.sites(id).iter().filter(|site| site.form != CallForm::Undeclared);
         let calls = sites.map(|site| ProcedureCall { site, callees: callees.summaries(site) });
-        let (all, operations): (Vec<_>, Vec<_>) = calls.partition(|call| call.site.reference.is_some());
-        let (mut kept, mut changed) = (BTreeSet::new(), BTreeSet::new());
+        let (explicit_calls, operations): (Vec<_>, Vec<_>) = calls.partition(|call| call.site.reference.is_some());
+        let (mut unchanged, mut changed) = (BTreeSet::new(), BTreeSet::new());
         let mut shared_changes = SharedChanges::default();
-        for call in &all {
+        for call in &explicit_calls {
             let dummies = changed_by(call, &mut shared_changes);
             if dummies.is_none() {
                 shared_changes.add_all(&SharedChanges::any());
             }
             for (position, argument) in call.site.arguments.iter().enumerate() {
-                let key = argument.reference().and_then(|of| self.key_of(id, of));
+                let key = argument.reference().and_then(|reference| self.key_of(id, reference));
                 let may_change = dummies.as_ref().is_none_or(|dummies| dummies.iter().any(|changed| changed[position]));
-                if may_change { changed.extend(key) } else { kept.extend(key) }
+                if may_change { changed.extend(key) } else { unchanged.extend(key) }
             }
         }
-        kept.retain(|key| !changed.contains(key));
+        unchanged.retain(|key| !changed.contains(key));
         // An unparsed statement or a namelist group of a module has the effects of a call.
-        if all.is_empty() && has_effects {
+        if explicit_calls.is_empty() && has_effects {
             shared_changes = SharedChanges::any();
         }
-        let objects = all.iter().filter_map(|call| {
+        let objects = explicit_calls.iter().filter_map(|call| {
             let (_, object) = call.site.reference?.parts.split_last()?;
             Some(ArrayKey::canonical(
                 self.resolved,
@@ -53,10 +53,18 @@ impl<'t> UnitCode<'t> {
         });
         let objects: Vec<ArrayKey> =
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
-        let mut reshaped = self.reshaped_by_calls(id, &all, &kept);
+        let mut reshaped = self.reshaped_by_calls(id, &explicit_calls, &unchanged);
         reshaped.extend(objects.iter().map(|key| key.symbol));
-        let changed_shared = self.changed_shared(&all, &shared_changes);
-        Some(StatementCalls { reshaped, objects, all, operations, kept, shared_changes, changed_shared })
+        let changed_shared = self.changed_shared(&explicit_calls, &shared_changes);
+        Some(StatementCalls {
+            reshaped,
+            objects,
+            all: explicit_calls,
+            operations,
+            kept: unchanged,
+            shared_changes,
+            changed_shared,
+        })
     }
 
     /// Returns the shared variables that calls may change. `summarised` holds the changes in their callees' summaries.
@@ -140,55 +148,57 @@ impl<'t> UnitCode<'t> {
         &self,
         id: StatementId,
         calls: &[ProcedureCall<'_>],
-        kept: &BTreeSet<ArrayKey>,
+        unchanged_arguments: &BTreeSet<ArrayKey>,
     ) -> BTreeSet<SymbolId> {
-        let mut found = BTreeSet::new();
+        let mut reshaped_symbols = BTreeSet::new();
         for call in calls {
             let site = call.site;
             let (interface, symbol) = (site.interface, site.symbol);
             // Without an explicit interface no dummy argument can be allocatable or a pointer (15.4.2.2).
             let is_implicit = interface.is_none()
                 && symbol.is_some_and(|symbol| {
-                    let of = self.resolved.symbol(symbol);
-                    !of.use_associated && !matches!(of.kind, SymbolKind::Generic { .. })
+                    let procedure = self.resolved.symbol(symbol);
+                    !procedure.use_associated && !matches!(procedure.kind, SymbolKind::Generic { .. })
                 });
             for (number, (argument, position)) in site.arguments.iter().zip(site.positions()).enumerate() {
-                let Some(of) = argument.reference().filter(|_| !argument.is_object) else { continue };
-                let Some(key) = self.key_of(id, of) else { continue };
+                let Some(reference) = argument.reference().filter(|_| !argument.is_object) else { continue };
+                let Some(key) = self.key_of(id, reference) else { continue };
                 let dummy = interface.and_then(|interface| interface.dummies.get(position?));
-                let is_kept = match dummy {
+                let keeps_shape = match dummy {
                     Some(dummy) => {
                         let properties = dummy.properties;
-                        let is_plain = !properties.allocatable && !properties.pointer;
+                        let has_fixed_bounds = !properties.allocatable && !properties.pointer;
                         let is_derived = dummy.type_.is_none_or(|type_| type_.derived().is_some());
-                        properties.intent == Some(Intent::In) && !properties.pointer || is_plain && !is_derived
+                        properties.intent == Some(Intent::In) && !properties.pointer || has_fixed_bounds && !is_derived
                     }
                     None => {
-                        kept.contains(&key) || (is_implicit || keeps_bounds(call, number)) && !self.is_structure(id, of)
+                        unchanged_arguments.contains(&key)
+                            || (is_implicit || keeps_bounds(call, number)) && !self.is_structure(id, reference)
                     }
                 };
-                if !is_kept {
-                    found.insert(key.symbol);
+                if !keeps_shape {
+                    reshaped_symbols.insert(key.symbol);
                 }
             }
         }
         if matches!(self.tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
             for name in camfort_semantics::flow::names_in_text(self.tree, &self.tree.statements[id]) {
-                found.extend(self.resolved.symbol_at(id, name).map(|symbol| canonical(self.resolved, symbol)));
+                reshaped_symbols
+                    .extend(self.resolved.symbol_at(id, name).map(|symbol| canonical(self.resolved, symbol)));
             }
         }
-        found
+        reshaped_symbols
     }
 }
 
 /// Returns whether the argument with index `argument` keeps its bounds, whichever procedure the call invokes.
 fn keeps_bounds(call: &ProcedureCall<'_>, argument: usize) -> bool {
-    let keeps = |callee: &ProcedureSummary| {
+    let preserves_bounds = |callee: &ProcedureSummary| {
         let position = callee.positions(call.site)[argument];
         position.and_then(|position| callee.dummies.get(position)).is_some_and(|dummy| !dummy.is_deferred)
     };
     matches!(call.site.resolution, CallResolution::Library(LibraryProcedure::Changes(_)))
-        || !call.callees.is_empty() && call.callees.iter().all(|callee| callee.as_deref().is_some_and(keeps))
+        || !call.callees.is_empty() && call.callees.iter().all(|callee| callee.as_deref().is_some_and(preserves_bounds))
 }
 
 /// Returns, for each procedure that a call may invoke, which of the arguments it may change, and adds its other side
@@ -197,7 +207,7 @@ fn changed_by(call: &ProcedureCall<'_>, shared: &mut SharedChanges) -> Option<Ve
     if let [None] = call.callees.as_slice() {
         return Some(vec![changed_by_library(call.site)?]);
     }
-    let meant = call.callees.iter().filter_map(|callee| match callee {
+    let changes_per_callee = call.callees.iter().filter_map(|callee| match callee {
         Some(callee) => {
             let changed = changed_arguments(callee, call.site)?;
             shared.add_all(&callee.shared_changes);
@@ -205,7 +215,7 @@ fn changed_by(call: &ProcedureCall<'_>, shared: &mut SharedChanges) -> Option<Ve
         }
         None => Some(None),
     });
-    meant.collect::<Option<Vec<_>>>().filter(|meant| !meant.is_empty())
+    changes_per_callee.collect::<Option<Vec<_>>>().filter(|changes| !changes.is_empty())
 }
 
 /// Returns which arguments an intrinsic subroutine or a library procedure may change; `None` for any other procedure.
@@ -220,7 +230,9 @@ fn changed_by_library(site: &CallSite<'_>) -> Option<Vec<bool>> {
         }
     };
     let is_changed = |position: Option<usize>| match procedure {
-        LibraryProcedure::Changes(changed) => site.has_keywords() || position.is_none_or(|at| changed.contains(&at)),
+        LibraryProcedure::Changes(changed) => {
+            site.has_keywords() || position.is_none_or(|index| changed.contains(&index))
+        }
         LibraryProcedure::ChangesArguments => {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
             dummy.is_none_or(|dummy| !dummy.properties.value && dummy.properties.intent != Some(Intent::In))

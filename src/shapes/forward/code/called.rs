@@ -22,7 +22,7 @@ pub struct ProcedureCall<'t> {
 impl ProcedureCall<'_> {
     /// Returns the summary of the procedure, if the call can invoke only one.
     pub fn callee(&self) -> Option<&ProcedureSummary> {
-        if let [Some(only)] = self.callees.as_slice() { Some(only) } else { None }
+        if let [Some(callee)] = self.callees.as_slice() { Some(callee) } else { None }
     }
 }
 
@@ -55,7 +55,9 @@ impl<'t> StatementCalls<'t> {
 
     /// Returns the call of the defined operation or assignment whose last operand is `operand`.
     pub fn ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
-        self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
+        self.operations
+            .iter()
+            .find(|call| call.site.arguments.last().and_then(|argument| argument.expression()) == Some(operand))
     }
 
     /// Returns the possible callees of all calls.

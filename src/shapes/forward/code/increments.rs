@@ -12,10 +12,10 @@ use crate::forward::region::LoopRegion;
 
 impl UnitCode<'_> {
     /// Returns the local integers to which every iteration of a loop adds the same constant, with that constant.
-    pub fn increments(&self, of: &LoopRegion) -> Vec<(ArrayKey, i64)> {
+    pub fn increments(&self, region: &LoopRegion) -> Vec<(ArrayKey, i64)> {
         let (tree, flow) = (self.tree, self.flow);
-        let Some(header) = of.of_loop.map(|id| flow.loops.loops[id].header) else { return Vec::new() };
-        let body = || (of.first.raw() + 1..=of.end.raw()).map(FlowPosition::from_raw);
+        let Some(header) = region.of_loop.map(|id| flow.loops.loops[id].header) else { return Vec::new() };
+        let body = || (region.first.raw() + 1..=region.end.raw()).map(FlowPosition::from_raw);
         let mut steps: Vec<(ArrayKey, FlowPosition, i64)> = Vec::new();
         for position in body() {
             let id = flow.statements[position];
@@ -26,20 +26,24 @@ impl UnitCode<'_> {
         if steps.is_empty() || body().any(|position| may_skip_statements(tree, flow.statements[position])) {
             return Vec::new();
         }
-        let mut found: Vec<(ArrayKey, i64)> = Vec::new();
+        let mut increments: Vec<(ArrayKey, i64)> = Vec::new();
         for (key, ..) in &steps {
-            let own = || steps.iter().filter(|(other, ..)| other == key);
-            let is_changed_otherwise = flow.effects.changes.iter().any(|&(symbol, at)| {
-                let is_step = || own().any(|&(_, position, _)| position == at);
-                let is_kept = || self.calls(flow.statements[at]).kept.contains(key);
-                symbol == key.symbol && of.first <= at && at <= of.end && !is_step() && !is_kept()
+            let steps_of_variable = || steps.iter().filter(|(step_key, ..)| step_key == key);
+            let is_changed_otherwise = flow.effects.changes.iter().any(|&(symbol, change_position)| {
+                let is_step = || steps_of_variable().any(|&(_, position, _)| position == change_position);
+                let is_unchanged_argument = || self.calls(flow.statements[change_position]).kept.contains(key);
+                symbol == key.symbol
+                    && region.first <= change_position
+                    && change_position <= region.end
+                    && !is_step()
+                    && !is_unchanged_argument()
             });
-            if !is_changed_otherwise && found.iter().all(|(other, _)| other != key) {
-                let total = own().try_fold(0_i64, |total, &(.., step)| total.checked_add(step));
-                found.extend(total.map(|total| (key.clone(), total)));
+            if !is_changed_otherwise && increments.iter().all(|(known_key, _)| known_key != key) {
+                let total = steps_of_variable().try_fold(0_i64, |total, &(.., step)| total.checked_add(step));
+                increments.extend(total.map(|total| (key.clone(), total)));
             }
         }
-        found
+        increments
     }
 
     /// Returns the variable and the constant of an assignment such as `n = n + c`, if only this unit changes `n`.

@@ -43,7 +43,7 @@ pub struct Mentioned {
 impl Mentioned {
     /// Collects the variables that a unit mentions.
     pub(super) fn new(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> Self {
-        let mut found = Mentioned::default();
+        let mut mentions = Mentioned::default();
         let mut keys: FxHashSet<ArrayKey> = FxHashSet::default();
         let mut arrays: BTreeMap<SymbolId, BTreeSet<ArrayKey>> = BTreeMap::new();
         for &id in &flow.statements {
@@ -51,7 +51,7 @@ impl Mentioned {
                 let Some(first) = reference.parts.first() else { return };
                 let Some(symbol) = resolved.symbol_at(id, first.name.name) else { return };
                 if resolved.symbol(symbol).is_doubtful {
-                    found.with_doubtful_names.insert(id);
+                    mentions.with_doubtful_names.insert(id);
                 }
                 let is_integer_element = is_integer_element(tree, resolved, id, symbol, reference);
                 let symbol = canonical(resolved, symbol);
@@ -63,14 +63,14 @@ impl Mentioned {
                 }
             });
         }
-        found.keys = keys.into_iter().collect();
-        found.keys.raw.sort_unstable();
+        mentions.keys = keys.into_iter().collect();
+        mentions.keys.raw.sort_unstable();
         for (symbol, position) in &flow.effects.changes {
             for array in arrays.get(symbol).into_iter().flatten() {
-                found.changed_arrays.entry(*position).or_default().push(array.clone());
+                mentions.changed_arrays.entry(*position).or_default().push(array.clone());
             }
         }
-        found
+        mentions
     }
 
     /// Returns the symbols of the first names of the keys, in order: `a` for `a%b`.
@@ -85,8 +85,9 @@ impl Mentioned {
 
     /// Returns the mentioned keys that equal `key` or denote a part of it.
     pub fn parts(&self, key: &ArrayKey) -> KeyRange {
-        let start = self.keys.raw.partition_point(|other| other < key);
-        let is_part = |other: &&ArrayKey| other.symbol == key.symbol && other.components.starts_with(&key.components);
+        let start = self.keys.raw.partition_point(|candidate| candidate < key);
+        let is_part =
+            |candidate: &&ArrayKey| candidate.symbol == key.symbol && candidate.components.starts_with(&key.components);
         KeyRange { start, end: start + self.keys.raw[start..].iter().take_while(is_part).count() }
     }
 }

@@ -13,8 +13,9 @@ impl UnitCode<'_> {
     /// Returns whether the unit, or a procedure that it calls, may change a dummy argument or a local variable.
     pub fn may_change(&self, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
-        let calls_at = |position: FlowPosition| self.calls(self.flow.statements[position]);
-        let is_object = |&position: &FlowPosition| calls_at(position).objects.iter().any(|key| key.symbol == symbol);
+        let statement_calls = |position: FlowPosition| self.calls(self.flow.statements[position]);
+        let is_object =
+            |&position: &FlowPosition| statement_calls(position).objects.iter().any(|key| key.symbol == symbol);
         let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
         if variable.is_target
             || variable.is_volatile
@@ -26,10 +27,10 @@ impl UnitCode<'_> {
             return true;
         }
         let changes = &self.flow.effects.changes;
-        let first = changes.partition_point(|&(other, _)| other < symbol);
+        let first = changes.partition_point(|&(changed_symbol, _)| changed_symbol < symbol);
         let key = ArrayKey { symbol, components: Vec::new() };
-        let mut own_changes = changes[first..].iter().take_while(|(other, _)| *other == symbol);
-        own_changes.any(|&(_, position)| !calls_at(position).kept.contains(&key))
+        let mut symbol_changes = changes[first..].iter().take_while(|(changed_symbol, _)| *changed_symbol == symbol);
+        symbol_changes.any(|&(_, position)| !statement_calls(position).kept.contains(&key))
     }
 
     /// Returns the variables that the unit may pass to functions whose declarations are missing.
@@ -42,7 +43,7 @@ impl UnitCode<'_> {
 
     /// Returns each local scalar that is initialised and never changes, with its value.
     pub fn unchanged_locals(&self) -> Vec<(ArrayKey, Term)> {
-        let mut found = Vec::new();
+        let mut locals = Vec::new();
         for symbol in self.mentioned.symbols() {
             if self.resolved.symbol(symbol).is_scalar_variable()
                 && let Some(value) = self.initial_value(symbol)
@@ -50,10 +51,10 @@ impl UnitCode<'_> {
                 && !self.is_shared(symbol)
                 && !self.may_change(symbol)
             {
-                found.push((ArrayKey::new(symbol, &[]), value));
+                locals.push((ArrayKey::new(symbol, &[]), value));
             }
         }
-        found
+        locals
     }
 
     /// Returns the value that this file declares for an integer or logical scalar; a logical value is 0 or 1.

@@ -157,8 +157,8 @@ impl<'t> UnitCode<'t> {
     /// Returns whether a variable cannot change under another name: it is not VOLATILE, equivalenced, a pointer or a
     /// target.
     pub fn has_own_values(&self, symbol: SymbolId) -> bool {
-        let of = self.resolved.symbol(symbol);
-        !(of.is_volatile || of.equivalenced || of.is_pointer || of.is_target)
+        let variable = self.resolved.symbol(symbol);
+        !(variable.is_volatile || variable.equivalenced || variable.is_pointer || variable.is_target)
     }
 
     /// Returns the rank of an array that is not a component.
@@ -171,8 +171,8 @@ impl<'t> UnitCode<'t> {
 
     /// Returns how callers identify a variable: by argument position, by program-wide name, or not at all.
     pub fn root(&self, symbol: SymbolId) -> EntryVariable {
-        if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
-            return EntryVariable::Dummy(at);
+        if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
+            return EntryVariable::Dummy(position);
         }
         self.declared.global_name(self.tree, self.resolved, symbol).map_or(EntryVariable::Local, EntryVariable::Global)
     }
@@ -193,14 +193,21 @@ impl<'t> UnitCode<'t> {
 
     /// Returns whether a symbol is a variable or constant that is non-local or may be changed by an internal procedure.
     pub fn is_shared(&self, symbol: SymbolId) -> bool {
-        let of = self.resolved.symbol(symbol);
-        if matches!(of.kind, SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::Generic { .. }) {
+        let variable = self.resolved.symbol(symbol);
+        if matches!(
+            variable.kind,
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::Generic { .. }
+        ) {
             return false;
         }
-        let owner = self.resolved.scope_kind(of.scope);
-        let is_of_host = matches!(owner, ScopeKind::Unit(unit) if unit != self.flow.unit);
+        let owner = self.resolved.scope_kind(variable.scope);
+        let is_host_associated = matches!(owner, ScopeKind::Unit(unit) if unit != self.flow.unit);
         // A name that may be declared in a missing file may be in COMMON or in a module.
-        of.is_doubtful || of.in_common || of.use_associated || is_of_host || self.changed_by_internal.contains(&symbol)
+        variable.is_doubtful
+            || variable.in_common
+            || variable.use_associated
+            || is_host_associated
+            || self.changed_by_internal.contains(&symbol)
     }
 
     /// Formats the name of a variable with its components, as in `a%b%c`.
@@ -215,8 +222,8 @@ impl<'t> UnitCode<'t> {
     pub fn key_of(&self, id: StatementId, reference: &Reference) -> Option<ArrayKey> {
         let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
         let (_, before) = reference.parts.split_last()?;
-        let is_one = before.iter().all(|part| part.lists.is_empty());
-        is_one.then(|| ArrayKey::canonical(self.resolved, canonical(self.resolved, symbol), &reference.parts))
+        let is_single_object = before.iter().all(|part| part.lists.is_empty());
+        is_single_object.then(|| ArrayKey::canonical(self.resolved, canonical(self.resolved, symbol), &reference.parts))
     }
 
     /// Returns another component of the object that has the component `key`. `name` is a data name such as
@@ -252,9 +259,9 @@ impl<'t> UnitCode<'t> {
     /// Returns the variables in the parentheses after undeclared names: `x` in `f(x)`, if the declaration of `f` is
     /// missing.
     pub fn arguments_of_undeclared(&self, id: StatementId, kind: &StatementKind) -> Vec<ArrayKey> {
-        let mut found: Vec<ArrayKey> = Vec::new();
+        let mut keys: Vec<ArrayKey> = Vec::new();
         if !self.mentioned.with_doubtful_names.contains(&id) {
-            return found;
+            return keys;
         }
         walk_references(&self.tree.names, kind, &mut |reference, access| {
             let [part] = reference.parts.as_slice() else { return };
@@ -262,9 +269,9 @@ impl<'t> UnitCode<'t> {
             let is_unknown = symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_doubtful);
             if is_unknown && matches!(access, Access::Read | Access::Output) {
                 let arguments = part.lists.iter().flat_map(|list| &list.items).filter_map(Argument::reference);
-                found.extend(arguments.filter_map(|argument| self.key_of(id, argument)));
+                keys.extend(arguments.filter_map(|argument| self.key_of(id, argument)));
             }
         });
-        found
+        keys
     }
 }

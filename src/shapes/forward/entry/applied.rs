@@ -26,7 +26,7 @@ impl ProgramFacts<'_> {
         self.effects.is_fixed_in(variable, procedure)
             || self.derived.fact(variable).is_some_and(|fact| match fact.kind {
                 DataFactKind::Initial(_) => true,
-                DataFactKind::Range(least, most) => least == most,
+                DataFactKind::Range(minimum, maximum) => minimum == maximum,
                 DataFactKind::Relation(_) | DataFactKind::Bounds(_) => false,
             })
     }
@@ -64,23 +64,23 @@ impl<'t> AppliedFacts<'t> {
     /// Adds a condition to the definition of an entry value. `source` is the sentence that says why it holds.
     pub(crate) fn add_fact(
         &mut self,
-        places: &mut Places,
-        place: SymbolicVariable,
+        variables: &mut Places,
+        variable: SymbolicVariable,
         condition: Condition,
         source: String,
     ) {
-        let known = places.info(place).definition.clone();
-        places.define(place, Condition::all(known.into_iter().chain([condition])));
-        self.value_sources.entry(place).or_default().push(source);
+        let definition = variables.info(variable).definition.clone();
+        variables.define(variable, Condition::all(definition.into_iter().chain([condition])));
+        self.value_sources.entry(variable).or_default().push(source);
     }
 
     /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
     pub(crate) fn sources(&self, store: &mut ValueStore, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
-        let places = store.closure(conditions);
-        let of_arrays = arrays.iter().filter_map(|&array| self.array_sources.get(array));
-        let of_values = places.iter().filter_map(|place| self.value_sources.get(place)).flatten();
+        let variables = store.closure(conditions);
+        let array_sources = arrays.iter().filter_map(|&array| self.array_sources.get(array));
+        let value_sources = variables.iter().filter_map(|variable| self.value_sources.get(variable)).flatten();
         let mut sources: Vec<String> = Vec::new();
-        for source in of_arrays.chain(of_values) {
+        for source in array_sources.chain(value_sources) {
             if !sources.contains(source) {
                 sources.push(source.clone());
             }

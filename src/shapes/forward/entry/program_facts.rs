@@ -16,52 +16,63 @@ use crate::forward::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceO
 
 impl<'t> EntryValues<'t> {
     /// Returns the entry value of a variable if it is a module-level size variable.
-    pub(super) fn module_size(&mut self, places: &mut Places, key: &ArrayKey, text: &str) -> Option<SymbolicVariable> {
+    pub(super) fn module_size(
+        &mut self,
+        variables: &mut Places,
+        key: &ArrayKey,
+        text: &str,
+    ) -> Option<SymbolicVariable> {
         let class = key.components.is_empty().then(|| data_class(self.code.tree, self.code.resolved, key.symbol, &[]));
         let Some(DataClass::Size(name)) = class else { return None };
-        let place = self.variable_place(places, &name);
-        places.rename(place, text);
-        Some(place)
+        let variable = self.variable_place(variables, &name);
+        variables.rename(variable, text);
+        Some(variable)
     }
 
     /// Returns the value of a module-level size variable, given its program-wide name, if the value cannot change while
     /// the unit runs.
-    pub(crate) fn fixed_value(&mut self, places: &mut Places, name: &str) -> Option<Term> {
-        self.applied.is_fixed_name(name).then(|| place_term(self.variable_place(places, name)))
+    pub(crate) fn fixed_value(&mut self, variables: &mut Places, name: &str) -> Option<Term> {
+        self.applied.is_fixed_name(name).then(|| place_term(self.variable_place(variables, name)))
     }
 
-    fn variable_place(&mut self, places: &mut Places, name: &str) -> SymbolicVariable {
-        if let Some(&known) = self.applied.variables.get(name) {
-            return known;
+    fn variable_place(&mut self, variables: &mut Places, name: &str) -> SymbolicVariable {
+        if let Some(&cached_variable) = self.applied.variables.get(name) {
+            return cached_variable;
         }
         let root = EntryVariable::Global(name.to_owned());
         let origin = PlaceOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
         let text = name.rsplit(':').next().unwrap_or(name).into();
-        let place = places.add(PlaceInfo { text, region: LoopRegionId::new(0), origin, definition: None });
-        self.applied.variables.insert(name.to_owned(), place);
+        let variable = variables.add(PlaceInfo { text, region: LoopRegionId::new(0), origin, definition: None });
+        self.applied.variables.insert(name.to_owned(), variable);
         if let Some(fact) = self.applied.program.derived.fact(name) {
-            self.define_size(places, place, fact, None);
+            self.define_size(variables, variable, fact, None);
         }
-        place
+        variable
     }
 
     /// Adds the whole-program facts about a new entry value to the value's definition. Module variables are handled
     /// elsewhere.
-    pub(super) fn apply_facts(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect, place: SymbolicVariable) {
+    pub(super) fn apply_facts(
+        &mut self,
+        variables: &mut Places,
+        key: &ArrayKey,
+        aspect: Aspect,
+        variable: SymbolicVariable,
+    ) {
         match aspect {
             Aspect::Value if !key.components.is_empty() => {
                 if let DataClass::Size(name) =
                     data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
                     && let Some(fact) = self.applied.program.derived.fact(&name)
                 {
-                    self.define_size(places, place, fact, Some(key));
+                    self.define_size(variables, variable, fact, Some(key));
                 }
             }
             Aspect::Extent(dimension) if key.components.is_empty() && self.code.dummies.contains(&Some(key.symbol)) => {
-                self.define_extent(places, place, key, dimension);
+                self.define_extent(variables, variable, key, dimension);
             }
             Aspect::Value if self.code.dummies.contains(&Some(key.symbol)) => {
-                self.define_argument(places, place, key);
+                self.define_argument(variables, variable, key);
             }
             Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) | Aspect::Present | Aspect::Storage => {}
         }
@@ -69,64 +80,69 @@ impl<'t> EntryValues<'t> {
 
     fn define_size(
         &mut self,
-        places: &mut Places,
-        place: SymbolicVariable,
+        variables: &mut Places,
+        variable: SymbolicVariable,
         fact: &DataFact,
         component: Option<&ArrayKey>,
     ) -> Option<()> {
-        let (value, name, origin) = (place_term(place), places.info(place).text.clone(), &fact.origin);
+        let (value, name, origin) = (place_term(variable), variables.info(variable).text.clone(), &fact.origin);
         let (condition, source) = match &fact.kind {
             DataFactKind::Initial(initial) => (
                 Condition::equal(&value, &constant(*initial))?,
                 format!("'{name}' is initialised to {initial} at {origin} and never changed"),
             ),
-            DataFactKind::Range(least, most) => {
-                let limits =
-                    [Condition::at_most(&constant(*least), &value)?, Condition::at_most(&value, &constant(*most))?];
-                let values =
-                    if least == most { least.to_string() } else { format!("constants from {least} to {most}") };
+            DataFactKind::Range(lower_bound, upper_bound) => {
+                let limits = [
+                    Condition::at_most(&constant(*lower_bound), &value)?,
+                    Condition::at_most(&value, &constant(*upper_bound))?,
+                ];
+                let values = if lower_bound == upper_bound {
+                    lower_bound.to_string()
+                } else {
+                    format!("constants from {lower_bound} to {upper_bound}")
+                };
                 (Condition::all(limits), format!("'{name}' is only ever set to {values}, as at {origin}"))
             }
             DataFactKind::Relation(sum) => {
-                let term = sum_term(sum, |operand| self.operand(places, operand, component))?;
-                (Condition::equal(&value, &term)?, format!("'{name}' is set to {} at {origin}", places.text(&term)))
+                let term = sum_term(sum, |operand| self.operand(variables, operand, component))?;
+                (Condition::equal(&value, &term)?, format!("'{name}' is set to {} at {origin}", variables.text(&term)))
             }
             DataFactKind::Bounds(_) => return None,
         };
-        self.applied.add_fact(places, place, condition, source);
+        self.applied.add_fact(variables, variable, condition, source);
         Some(())
     }
 
-    fn define_argument(&mut self, places: &mut Places, place: SymbolicVariable, dummy: &ArrayKey) -> Option<()> {
+    fn define_argument(&mut self, variables: &mut Places, variable: SymbolicVariable, dummy: &ArrayKey) -> Option<()> {
         let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
         let fact = facts.iter().find(|fact| fact.dimension.is_none() && fact.dummy == self.code.name_of(dummy))?;
         let value = fact.extent.as_constant()?;
         let source = format!("every call passes {value} for '{}', as at {}", fact.dummy, fact.origin);
-        self.applied.add_fact(places, place, Condition::equal(&place_term(place), &constant(value))?, source);
+        self.applied.add_fact(variables, variable, Condition::equal(&place_term(variable), &constant(value))?, source);
         Some(())
     }
 
     fn define_extent(
         &mut self,
-        places: &mut Places,
-        place: SymbolicVariable,
+        variables: &mut Places,
+        variable: SymbolicVariable,
         dummy: &ArrayKey,
         dimension: usize,
     ) -> Option<()> {
         let name = self.code.name_of(dummy);
         let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
         let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == Some(dimension))?;
-        let extent = sum_term(&fact.extent, |operand| self.operand(places, operand, None))?;
+        let extent = sum_term(&fact.extent, |operand| self.operand(variables, operand, None))?;
         let source = format!(
             "every call passes an array '{name}' with the extent {} in dimension {}, as at {}",
-            places.text(&extent),
+            variables.text(&extent),
             dimension + 1,
             fact.origin
         );
         self.applied.add_fact(
-            places,
-            place,
-            Condition::equal(&place_term(place), &maximum(vec![constant(0), extent])?)?,
+            variables,
+            variable,
+            Condition::equal(&place_term(variable), &maximum(vec![constant(0), extent])?)?,
             source,
         );
         Some(())
@@ -136,29 +152,29 @@ impl<'t> EntryValues<'t> {
     /// `component`.
     pub(crate) fn operand(
         &mut self,
-        places: &mut Places,
+        variables: &mut Places,
         operand: &SizeOperand,
         component: Option<&ArrayKey>,
     ) -> Option<Term> {
         match operand {
-            SizeOperand::Variable(name) => Some(place_term(self.variable_place(places, name))),
-            SizeOperand::Sibling(name) => self.value(places, &self.code.sibling(component?, name)?),
-            SizeOperand::Local(name, element) => self.dummy_value(places, name, *element),
+            SizeOperand::Variable(name) => Some(place_term(self.variable_place(variables, name))),
+            SizeOperand::Sibling(name) => self.value(variables, &self.code.sibling(component?, name)?),
+            SizeOperand::Local(name, element) => self.dummy_value(variables, name, *element),
             SizeOperand::Extent(..) => None,
         }
     }
 
     /// Returns the entry value of a dummy argument, or of one of its elements.
-    fn dummy_value(&mut self, places: &mut Places, name: &str, element: Option<i64>) -> Option<Term> {
+    fn dummy_value(&mut self, variables: &mut Places, name: &str, element: Option<i64>) -> Option<Term> {
         let is_named = |&symbol: &SymbolId| {
             let dummy = self.code.resolved.symbol(symbol);
             self.code.tree.names.text(dummy.name) == name && matches!(dummy.kind, SymbolKind::Variable)
         };
         let array =
             ArrayKey { symbol: self.code.dummies.iter().flatten().copied().find(is_named)?, components: Vec::new() };
-        let Some(subscript) = element else { return self.value(places, &array) };
+        let Some(subscript) = element else { return self.value(variables, &array) };
         let element = ArrayElement { array, values: None, subscripts: vec![constant(subscript)] };
-        let new = || places.term(format!("{name}({subscript})"), LoopRegionId::new(0), PlaceOrigin::Element);
+        let new = || variables.term(format!("{name}({subscript})"), LoopRegionId::new(0), PlaceOrigin::Element);
         Some(self.elements.entry(element).or_insert_with(new).clone())
     }
 
@@ -173,7 +189,10 @@ impl<'t> EntryValues<'t> {
             return None;
         };
         let array = self.code.name_of(key);
-        self.applied.array_sources.entry(array).or_insert_with_key(|it| format!("'{it}' is allocated at {origin}"));
+        self.applied
+            .array_sources
+            .entry(array)
+            .or_insert_with_key(|array_name| format!("'{array_name}' is allocated at {origin}"));
         Some(bounds)
     }
 }

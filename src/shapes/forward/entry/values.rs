@@ -33,14 +33,14 @@ impl<'t> EntryValues<'t> {
 
     /// Returns the entry value of a scalar, or `None` if the scalar may change under another name, as a pointer target
     /// may.
-    pub(crate) fn value(&mut self, places: &mut Places, key: &ArrayKey) -> Option<Term> {
-        self.code.has_own_values(key.symbol).then(|| place_term(self.place(places, key, Aspect::Value)))
+    pub(crate) fn value(&mut self, variables: &mut Places, key: &ArrayKey) -> Option<Term> {
+        self.code.has_own_values(key.symbol).then(|| place_term(self.place(variables, key, Aspect::Value)))
     }
 
     /// Returns the symbolic variable for an entry value.
-    pub(crate) fn place(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
-        if let Some(&known) = self.variables.get(&(key.clone(), aspect)) {
-            return known;
+    pub(crate) fn place(&mut self, variables: &mut Places, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
+        if let Some(&cached_variable) = self.variables.get(&(key.clone(), aspect)) {
+            return cached_variable;
         }
         let names = &self.code.tree.names;
         let components: Vec<String> = key.components.iter().map(|&name| names.text(name).to_owned()).collect();
@@ -56,27 +56,27 @@ impl<'t> EntryValues<'t> {
             Aspect::Present => format!("present({name})"),
             Aspect::Storage => format!("the storage of {name}"),
         };
-        let module_size = if aspect == Aspect::Value { self.module_size(places, key, &text) } else { None };
-        let place = module_size.unwrap_or_else(|| {
+        let module_size = if aspect == Aspect::Value { self.module_size(variables, key, &text) } else { None };
+        let variable = module_size.unwrap_or_else(|| {
             let origin = PlaceOrigin::Entry(EntryValue { root: self.code.root(key.symbol), components, aspect }.into());
-            places.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
+            variables.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
         });
         if let Aspect::Extent(_) = aspect
-            && let Some(definition) = Condition::at_most(&constant(0), &place_term(place))
+            && let Some(definition) = Condition::at_most(&constant(0), &place_term(variable))
         {
-            places.define(place, definition);
+            variables.define(variable, definition);
         }
-        self.symbols.insert(place, key.symbol);
-        self.variables.insert((key.clone(), aspect), place);
-        self.apply_facts(places, key, aspect, place);
-        place
+        self.symbols.insert(variable, key.symbol);
+        self.variables.insert((key.clone(), aspect), variable);
+        self.apply_facts(variables, key, aspect, variable);
+        variable
     }
 
     /// Returns the value of a reference to a scalar named constant. If the value is unknown, all references share one
     /// symbolic variable.
     pub(crate) fn named_constant(
         &mut self,
-        places: &mut Places,
+        variables: &mut Places,
         statement: StatementId,
         reference: &Reference,
     ) -> Option<Term> {
@@ -87,19 +87,19 @@ impl<'t> EntryValues<'t> {
             return None;
         }
         let key = ArrayKey { symbol, components: Vec::new() };
-        Some(self.code.initial_value(symbol).unwrap_or_else(|| place_term(self.place(places, &key, Aspect::Value))))
+        Some(self.code.initial_value(symbol).unwrap_or_else(|| place_term(self.place(variables, &key, Aspect::Value))))
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value.
-    pub(crate) fn is_named_constant(&self, place: SymbolicVariable) -> bool {
-        let symbol = self.symbols.get(&place).map(|&symbol| self.code.resolved.symbol(symbol));
+    pub(crate) fn is_named_constant(&self, variable: SymbolicVariable) -> bool {
+        let symbol = self.symbols.get(&variable).map(|&symbol| self.code.resolved.symbol(symbol));
         symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_)))
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value, or may be one because its declaration
     /// is missing.
-    pub(crate) fn may_be_named_constant(&self, place: SymbolicVariable) -> bool {
-        self.is_named_constant(place)
-            || self.symbols.get(&place).is_some_and(|&symbol| self.code.resolved.symbol(symbol).is_doubtful)
+    pub(crate) fn may_be_named_constant(&self, variable: SymbolicVariable) -> bool {
+        self.is_named_constant(variable)
+            || self.symbols.get(&variable).is_some_and(|&symbol| self.code.resolved.symbol(symbol).is_doubtful)
     }
 }

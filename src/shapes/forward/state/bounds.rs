@@ -45,7 +45,7 @@ pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
 
 /// Creates dimensions with these extents and lower bounds of 1.
 pub(crate) fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
-    let made: Option<Vec<DimensionBounds>> =
+    let dimensions: Option<Vec<DimensionBounds>> =
         extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
-    made.map(Rc::from)
+    dimensions.map(Rc::from)
 }

@@ -29,8 +29,8 @@ impl SymbolicUnit<'_> {
     }
 
     fn value_at(&mut self, id: KeyId, version: Version) -> Term {
-        if let Some(known) = self.history.values.evaluated.get(&(id, version)) {
-            return known.clone();
+        if let Some(cached_value) = self.history.values.evaluated.get(&(id, version)) {
+            return cached_value.clone();
         }
         for source in self.history.values.pending_sources(id, version) {
             self.value_at(id, source);
@@ -55,8 +55,8 @@ impl SymbolicUnit<'_> {
     }
 
     fn shape_at(&mut self, id: KeyId, version: Version) -> Option<Dimensions> {
-        if let Some(known) = self.history.shapes.evaluated.get(&(id, version)) {
-            return known.clone();
+        if let Some(cached_shape) = self.history.shapes.evaluated.get(&(id, version)) {
+            return cached_shape.clone();
         }
         for source in self.history.shapes.pending_sources(id, version) {
             self.shape_at(id, source);
@@ -88,9 +88,9 @@ impl SymbolicUnit<'_> {
     /// Records that the symbolic variable `current` equals `first` in the first iteration of a loop.
     fn note_first_value(&mut self, region: LoopRegionId, current: &Term, first: &Term) {
         if current != first
-            && let Some((Atom::SymbolicVariable(place), 1)) = current.single_term()
+            && let Some((Atom::SymbolicVariable(variable), 1)) = current.single_term()
         {
-            self.store.regions[region].first_values.push((*place, first.clone()));
+            self.store.regions[region].first_values.push((*variable, first.clone()));
         }
     }
 
@@ -116,10 +116,10 @@ impl SymbolicUnit<'_> {
         for dimension in 1..=rank {
             let lower = self.unknown(format!("lbound({name},{dimension})"), region);
             let extent = self.unknown(extent_name(&name, dimension, rank), region);
-            if let (Some(definition), Some((Atom::SymbolicVariable(place), _))) =
+            if let (Some(definition), Some((Atom::SymbolicVariable(variable), _))) =
                 (Condition::at_most(&constant(0), &extent), extent.single_term())
             {
-                self.store.places.define(*place, definition);
+                self.store.places.define(*variable, definition);
             }
             let unbounded = DimensionBounds { lower: constant(1), upper: None, extent: None };
             dimensions.push(from_extent(lower, extent).unwrap_or(unbounded));
@@ -131,26 +131,27 @@ impl SymbolicUnit<'_> {
         &mut self,
         key: &ArrayKey,
         junction: &Junction,
-        all: &[Option<Dimensions>],
+        shapes: &[Option<Dimensions>],
     ) -> Option<Dimensions> {
-        let known: Vec<&Dimensions> = all.iter().map(Option::as_ref).collect::<Option<_>>()?;
-        let rank = known[0].len();
-        if known.iter().any(|dimensions| dimensions.len() != rank) {
+        let known_shapes: Vec<&Dimensions> = shapes.iter().map(Option::as_ref).collect::<Option<_>>()?;
+        let rank = known_shapes[0].len();
+        if known_shapes.iter().any(|dimensions| dimensions.len() != rank) {
             return None;
         }
-        if known.iter().all(|dimensions| *dimensions == known[0]) {
-            return Some(known[0].clone());
+        if known_shapes.iter().all(|dimensions| *dimensions == known_shapes[0]) {
+            return Some(known_shapes[0].clone());
         }
         let (name, conditions, region) = (self.code.name_of(key), junction.conditions(), junction.region);
         let mut joined = Vec::with_capacity(rank);
-        for at in 0..rank {
-            let lowers = known.iter().map(|dimensions| dimensions[at].lower.clone()).collect();
-            let lower = self.store.joined(|| format!("lbound({name},{})", at + 1), conditions, lowers, region);
-            let extents = known.iter().map(|dimensions| dimensions[at].extent.clone()).collect::<Option<Vec<_>>>()?;
-            let extent = self.store.joined(|| extent_name(&name, at + 1, rank), conditions, extents, region);
-            let is_open = known.iter().any(|dimensions| dimensions[at].upper.is_none());
-            let made = from_extent(lower, extent)?;
-            joined.push(if is_open { DimensionBounds { upper: None, ..made } } else { made });
+        for index in 0..rank {
+            let lower_bounds = known_shapes.iter().map(|dimensions| dimensions[index].lower.clone()).collect();
+            let lower = self.store.joined(|| format!("lbound({name},{})", index + 1), conditions, lower_bounds, region);
+            let extents =
+                known_shapes.iter().map(|dimensions| dimensions[index].extent.clone()).collect::<Option<Vec<_>>>()?;
+            let extent = self.store.joined(|| extent_name(&name, index + 1, rank), conditions, extents, region);
+            let is_open = known_shapes.iter().any(|dimensions| dimensions[index].upper.is_none());
+            let bounds = from_extent(lower, extent)?;
+            joined.push(if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds });
         }
         Some(joined.into())
     }

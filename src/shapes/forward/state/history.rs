@@ -61,11 +61,11 @@ impl<T> History<T> {
     /// Returns the earlier versions that must still be evaluated before a version can be, oldest first. Evaluating them
     /// in this order needs no recursion, however long the chain of joins is.
     pub(super) fn pending_sources(&self, key: KeyId, version: Version) -> BTreeSet<Version> {
-        let (mut found, mut pending) = (BTreeSet::new(), vec![version]);
+        let (mut sources, mut pending) = (BTreeSet::new(), vec![version]);
         while let Some(version) = pending.pop() {
             let mut visit = |versions: &Versions| {
                 let source = versions.get(key);
-                if !self.evaluated.contains_key(&(key, source)) && found.insert(source) {
+                if !self.evaluated.contains_key(&(key, source)) && sources.insert(source) {
                     pending.push(source);
                 }
             };
@@ -78,7 +78,7 @@ impl<T> History<T> {
                 }
             }
         }
-        found
+        sources
     }
 }
 
@@ -151,8 +151,8 @@ impl<'t> StateHistory<'t> {
     }
 
     /// Records an unmodelled change within the given loops, which are listed outermost first.
-    pub(crate) fn renewal(&mut self, around: &[LoopRegionId]) -> Renewal {
-        let region = around.last().copied().unwrap_or_default();
+    pub(crate) fn renewal(&mut self, enclosing_loops: &[LoopRegionId]) -> Renewal {
+        let region = enclosing_loops.last().copied().unwrap_or_default();
         Renewal {
             value: self.values.changes.push(Change::Renewed(region)),
             shape: self.shapes.changes.push(Change::Renewed(region)),

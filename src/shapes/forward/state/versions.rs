@@ -47,17 +47,21 @@ impl Versions {
 
     /// Returns the keys that have another version in `other`.
     pub(super) fn differing(&self, other: &Versions) -> Vec<KeyId> {
-        let mut found = Vec::new();
+        let mut keys = Vec::new();
         if Rc::ptr_eq(&self.0, &other.0) {
-            return found;
+            return keys;
         }
         let unchanged = Rc::default();
         for number in 0..self.0.len().max(other.0.len()) {
             let (left, right) = (self.0.get(number).unwrap_or(&unchanged), other.0.get(number).unwrap_or(&unchanged));
             if !Rc::ptr_eq(left, right) {
-                found.extend((0..CHUNK).filter(|&at| left[at] != right[at]).map(|at| KeyId::new(number * CHUNK + at)));
+                keys.extend(
+                    (0..CHUNK)
+                        .filter(|&index| left[index] != right[index])
+                        .map(|index| KeyId::new(number * CHUNK + index)),
+                );
             }
         }
-        found
+        keys
     }
 }

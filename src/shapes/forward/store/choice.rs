@@ -24,10 +24,10 @@ pub struct BranchConditions {
 impl BranchConditions {
     /// Creates the branch conditions from the path condition of each incoming path.
     pub fn new<'c>(paths: impl Iterator<Item = &'c Condition> + Clone) -> Self {
-        let ways = without_common(paths);
-        let is_followed =
-            !limits::exceeds!(ways.len(), MAX_DEFINITION) && !limits::exceeds!(size_of_choice(&ways), MAX_DEFINITION);
-        BranchConditions { ways: ways.into(), is_followed }
+        let branches = without_common(paths);
+        let is_modelled = !limits::exceeds!(branches.len(), MAX_DEFINITION)
+            && !limits::exceeds!(size_of_choice(&branches), MAX_DEFINITION);
+        BranchConditions { ways: branches.into(), is_followed: is_modelled }
     }
 }
 
@@ -43,28 +43,28 @@ impl ValueStore {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
         }
-        let place =
+        let variable =
             self.places.add(PlaceInfo { text: name().into(), region, origin: PlaceOrigin::Joined, definition: None });
         if conditions.is_followed {
-            self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
+            self.deferred.insert(variable, Deferred::Join(Rc::clone(&conditions.ways), terms));
         } else {
             let mut reads = Vec::new();
             conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
             terms.iter().for_each(|term| places_of(term, &mut reads));
             reads.sort_unstable();
             reads.dedup();
-            self.places.give_up(place, reads);
+            self.places.give_up(variable, reads);
         }
-        place_term(place)
+        place_term(variable)
     }
 }
 
 /// Removes the conjuncts that all conditions share.
 fn without_common<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
-    let mut all = conditions.clone();
-    let Some(first) = all.next() else { return Vec::new() };
-    let others: Vec<&Condition> = all.collect();
-    let is_common = |part: &&Condition| others.iter().all(|other| other.conjuncts().contains(part));
+    let mut iterator = conditions.clone();
+    let Some(first) = iterator.next() else { return Vec::new() };
+    let other_conditions: Vec<&Condition> = iterator.collect();
+    let is_common = |part: &&Condition| other_conditions.iter().all(|condition| condition.conjuncts().contains(part));
     let common: Vec<&Condition> = first.conjuncts().iter().filter(is_common).collect();
     let rest = |condition: &Condition| {
         Condition::all(condition.conjuncts().iter().filter(|part| !common.contains(part)).cloned())

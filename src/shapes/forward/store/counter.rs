@@ -17,18 +17,18 @@ impl ValueStore {
         upper: Term,
         step: Option<i64>,
     ) -> (Condition, Term) {
-        let place = self.places.add(PlaceInfo {
+        let variable = self.places.add(PlaceInfo {
             text: name.as_str().into(),
             region,
             origin: PlaceOrigin::Counted,
             definition: None,
         });
-        let number = place_term(place);
+        let number = place_term(variable);
         let runs = step.and_then(|step| {
             if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
         });
         let direct = |first: Term, last: Option<Term>, value: Term| Counter {
-            place,
+            place: variable,
             name: name.clone(),
             value,
             first,
@@ -49,11 +49,11 @@ impl ValueStore {
                 (in_order(parts), direct(lower.clone(), Some(upper.clone()), number))
             }
             Some(step) if step != 0 => {
-                let value = number.clone().checked_mul(step).and_then(|way| sum(&lower, &way));
+                let value = number.clone().checked_mul(step).and_then(|distance| sum(&lower, &distance));
                 let value = value.unwrap_or_else(|| number.clone());
-                let within =
+                let bound_test =
                     if step > 0 { Condition::at_most(&value, &upper) } else { Condition::at_most(&upper, &value) };
-                let parts = [Condition::at_most(&constant(0), &number), within];
+                let parts = [Condition::at_most(&constant(0), &number), bound_test];
                 let last = self.last_iteration(region, &lower, &upper, step);
                 (in_order(parts), direct(constant(0), last, value))
             }
@@ -64,8 +64,8 @@ impl ValueStore {
                 let origin = PlaceOrigin::Opaque(reads.into());
                 let info =
                     PlaceInfo { text: format!("an iteration for {name}").into(), region, origin, definition: None };
-                let is_one = Condition::Logical(self.places.add(info), true);
-                (is_one, direct(lower.clone(), None, number))
+                let iteration_exists = Condition::Logical(self.places.add(info), true);
+                (iteration_exists, direct(lower.clone(), None, number))
             }
         };
         let value = counter.value.clone();
@@ -82,19 +82,19 @@ impl ValueStore {
             return Some(constant(distance.div_euclid(step)));
         }
         let parent = self.regions[region].parent.unwrap_or_default();
-        let place = self.places.add(PlaceInfo {
+        let variable = self.places.add(PlaceInfo {
             text: "the last iteration".into(),
             region: parent,
             origin: PlaceOrigin::Joined,
             definition: None,
         });
-        let number = place_term(place);
+        let number = place_term(variable);
         let (distance, size) = if step > 0 { (distance, step) } else { (distance.checked_mul(-1)?, -step) };
-        let reached = product(&number, &constant(size))?;
-        let next = reached.clone().checked_add_constant(size)?;
+        let covered_distance = product(&number, &constant(size))?;
+        let next = covered_distance.clone().checked_add_constant(size)?;
         self.places.define(
-            place,
-            Condition::all([Condition::at_most(&reached, &distance)?, Condition::less(&distance, &next)?]),
+            variable,
+            Condition::all([Condition::at_most(&covered_distance, &distance)?, Condition::less(&distance, &next)?]),
         );
         Some(number)
     }

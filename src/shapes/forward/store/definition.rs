@@ -19,11 +19,11 @@ pub(super) enum Deferred {
 /// unconstrained.
 pub(super) fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
     let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
-    let ways = conditions.iter().zip(terms);
+    let branches = conditions.iter().zip(terms);
     if is_exclusive(conditions) {
-        return Condition::all(ways.map(|(condition, term)| Condition::implies(condition, is_this(term))));
+        return Condition::all(branches.map(|(condition, term)| Condition::implies(condition, is_this(term))));
     }
-    let one_of = ways.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
+    let one_of = branches.map(|(condition, term)| Condition::all([condition.clone(), is_this(term)]));
     let none_of = Condition::any(conditions.iter().cloned()).not();
     Condition::any(one_of.chain([none_of]))
 }
@@ -37,21 +37,21 @@ pub(super) fn size_of_choice(conditions: &[Condition]) -> usize {
 /// Returns whether conditions are evidently mutually exclusive: in each pair, one has a conjunct that the other
 /// negates.
 fn is_exclusive(conditions: &[Condition]) -> bool {
-    let has_all = |all: &Condition, parts: &Condition| {
-        parts.conjuncts().iter().all(|part| all.conjuncts().binary_search(part).is_ok())
+    let has_all = |conjunction: &Condition, parts: &Condition| {
+        parts.conjuncts().iter().all(|part| conjunction.conjuncts().binary_search(part).is_ok())
     };
     let excludes =
         |left: &Condition, right: &Condition| left.conjuncts().iter().any(|part| has_all(right, &part.not()));
     conditions
         .iter()
         .enumerate()
-        .all(|(at, left)| conditions[at + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
+        .all(|(index, left)| conditions[index + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
 }
 
 /// Returns the variables of a condition that are Boolean.
 pub fn truths(condition: &Condition) -> Vec<SymbolicVariable> {
     match condition {
-        Condition::Logical(place, _) => vec![*place],
+        Condition::Logical(variable, _) => vec![*variable],
         Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(truths).collect(),
         Condition::True | Condition::False | Condition::Compare(..) => Vec::new(),
     }

@@ -13,13 +13,14 @@ const MAX_GUARD_PART: usize = 4;
 impl ValueStore {
     /// Returns the conjuncts of `condition` that are short and depend only on values on entry.
     pub fn tests_of_entry(&self, condition: &Condition) -> Condition {
-        let is_kept =
-            |part: &&Condition| part.size() <= MAX_GUARD_PART && !part.any_place(&mut |place| !self.is_entry(place));
-        Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())
+        let is_entry_test = |part: &&Condition| {
+            part.size() <= MAX_GUARD_PART && !part.any_place(&mut |variable| !self.is_entry(variable))
+        };
+        Condition::all(condition.conjuncts().iter().filter(is_entry_test).cloned())
     }
 
-    fn is_entry(&self, place: SymbolicVariable) -> bool {
-        matches!(self.places.info(place).origin, PlaceOrigin::Entry(_))
+    fn is_entry(&self, variable: SymbolicVariable) -> bool {
+        matches!(self.places.info(variable).origin, PlaceOrigin::Entry(_))
     }
 
     /// Returns the largest value of a term over the iterations of `loops`, which are listed outermost first.
@@ -27,7 +28,7 @@ impl ValueStore {
     /// Returns `None` unless the term is linear in the loops' counters and the result depends only on values on entry.
     pub fn largest_value(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
         let largest = self.largest_in_loops(loops, term)?;
-        let is_unknown = any_place(&largest, &mut |place| !self.is_entry(place));
+        let is_unknown = any_place(&largest, &mut |variable| !self.is_entry(variable));
         (!is_unknown).then_some(largest)
     }
 
@@ -39,7 +40,7 @@ impl ValueStore {
             let slope = largest.coefficient(&Atom::SymbolicVariable(counter.place));
             if slope != 0 {
                 let end = if (slope > 0) == counter.is_descending { &counter.first } else { counter.last.as_ref()? };
-                largest = substitute(&largest, &|place| (place == counter.place).then(|| end.clone()))?;
+                largest = substitute(&largest, &|variable| (variable == counter.place).then(|| end.clone()))?;
             }
         }
         Some(largest)

@@ -34,19 +34,19 @@ pub(super) struct Fact {
 }
 
 impl Facts {
-    /// Records that `premise` implies `what`.
-    pub fn add(&mut self, premise: Condition, what: Condition, origin: FactOrigin) {
-        let is_new = self.known.insert((premise.clone(), what.clone()));
-        if !is_new || limits::exceeds!(premise.size() + what.size(), MAX_FACT) {
+    /// Records that `premise` implies `conclusion`.
+    pub fn add(&mut self, premise: Condition, conclusion: Condition, origin: FactOrigin) {
+        let is_new = self.known.insert((premise.clone(), conclusion.clone()));
+        if !is_new || limits::exceeds!(premise.size() + conclusion.size(), MAX_FACT) {
             return;
         }
-        let condition = Condition::implies(&premise, what);
-        let mut places = Vec::new();
-        condition.places(&mut places);
-        places.sort_unstable();
-        places.dedup();
-        places.iter().for_each(|&place| self.by_place.entry(place).or_default().push(self.noted.len()));
-        self.noted.push(Fact { condition, places, origin });
+        let condition = Condition::implies(&premise, conclusion);
+        let mut variables = Vec::new();
+        condition.places(&mut variables);
+        variables.sort_unstable();
+        variables.dedup();
+        variables.iter().for_each(|&variable| self.by_place.entry(variable).or_default().push(self.noted.len()));
+        self.noted.push(Fact { condition, places: variables, origin });
     }
 
     /// Returns the origin of a condition, if the condition is a fact.
@@ -55,12 +55,12 @@ impl Facts {
     }
 
     /// Returns whether this implication has been recorded.
-    pub fn contains(&self, premise: &Condition, what: &Condition) -> bool {
-        self.known.contains(&(premise.clone(), what.clone()))
+    pub fn contains(&self, premise: &Condition, conclusion: &Condition) -> bool {
+        self.known.contains(&(premise.clone(), conclusion.clone()))
     }
 
     /// Records an implication that follows from the definitions alone, so that no query needs it as a premise.
-    pub fn add_proved(&mut self, premise: Condition, what: Condition) {
-        self.known.insert((premise, what));
+    pub fn add_proved(&mut self, premise: Condition, conclusion: Condition) {
+        self.known.insert((premise, conclusion));
     }
 }

@@ -50,26 +50,26 @@ impl ValueStore {
     pub fn instances(
         &mut self,
         chain: &[LoopRegionId],
-        reached: &Condition,
+        path_condition: &Condition,
         condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<Instance> {
-        let mut found: Vec<Instance> = Vec::new();
+        let mut instances: Vec<Instance> = Vec::new();
         let mut size = 0;
-        for iterations in self.looked_at(chain, reached, condition, stops) {
-            if limits::reached!(MAX_INSTANCES, found.len() >= MAX_INSTANCES) {
-                return found;
+        for iterations in self.looked_at(chain, path_condition, condition, stops) {
+            if limits::reached!(MAX_INSTANCES, instances.len() >= MAX_INSTANCES) {
+                return instances;
             }
-            let Some(instance) = self.instance(iterations, reached, condition) else { continue };
-            if found.iter().all(|other| other.condition != instance.condition) {
+            let Some(instance) = self.instance(iterations, path_condition, condition) else { continue };
+            if instances.iter().all(|earlier_instance| earlier_instance.condition != instance.condition) {
                 size += instance.condition.size();
             }
             if limits::exceeds!(size, MAX_COMPARISONS) {
-                return found;
+                return instances;
             }
-            found.push(instance);
+            instances.push(instance);
         }
-        found
+        instances
     }
 
     /// Returns the combinations of first and last iterations in which to check an obligation. The list starts with the
@@ -77,7 +77,7 @@ impl ValueStore {
     fn looked_at(
         &self,
         chain: &[LoopRegionId],
-        reached: &Condition,
+        path_condition: &Condition,
         condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<Iterations> {
@@ -85,57 +85,57 @@ impl ValueStore {
         let splits = || (0..chain.len()).rev();
         // The path condition holds in every iteration of a loop on which it does not depend.
         let changes = |region: LoopRegionId| {
-            self.regions[region].first_values.iter().any(|(place, _)| condition.mentions(*place))
+            self.regions[region].first_values.iter().any(|(variable, _)| condition.mentions(*variable))
         };
-        let is_of_interest = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
-        let spoken_of =
-            splits().filter(is_of_interest).flat_map(|split| self.choices(&chain[split..], &counting, stops));
-        let mut all: Vec<Iterations> = spoken_of.collect();
+        let is_relevant = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
+        let spoken_of = splits().filter(is_relevant).flat_map(|split| self.choices(&chain[split..], &counting, stops));
+        let mut combinations: Vec<Iterations> = spoken_of.collect();
         if counting.len() == chain.len() {
-            return all;
+            return combinations;
         }
-        let matters =
-            |region: &LoopRegionId| counting.contains(region) || self.may_differ_at_last(*region, reached, condition);
-        let with_last: Vec<LoopRegionId> = chain.iter().copied().filter(matters).collect();
+        let needs_last_iteration = |region: &LoopRegionId| {
+            counting.contains(region) || self.may_differ_at_last(*region, path_condition, condition)
+        };
+        let with_last: Vec<LoopRegionId> = chain.iter().copied().filter(needs_last_iteration).collect();
         for iterations in splits().flat_map(|split| self.choices(&chain[split..], &with_last, stops)) {
-            if all.len() >= 2 * MAX_INSTANCES {
+            if combinations.len() >= 2 * MAX_INSTANCES {
                 break;
             }
-            if !all.contains(&iterations) {
-                all.push(iterations);
+            if !combinations.contains(&iterations) {
+                combinations.push(iterations);
             }
         }
-        all
+        combinations
     }
 
     /// Returns whether an obligation may be stricter in a loop's last iteration than in its first, although the
     /// obligation does not mention the counter. This happens if a test other than the loop's range test mentions the
     /// counter, or if a value defined in the loop may depend on the counter.
-    fn may_differ_at_last(&self, region: LoopRegionId, reached: &Condition, condition: &Condition) -> bool {
-        let tests = |place: SymbolicVariable| {
-            reached.conjuncts().iter().filter(|part| part.mentions(place)).map(Condition::size).sum::<usize>()
+    fn may_differ_at_last(&self, region: LoopRegionId, path_condition: &Condition, condition: &Condition) -> bool {
+        let tests = |variable: SymbolicVariable| {
+            path_condition.conjuncts().iter().filter(|part| part.mentions(variable)).map(Condition::size).sum::<usize>()
         };
-        let mut is_defined_inside = |place: SymbolicVariable| {
-            let info = self.places.info(place);
-            is_within(&self.regions, info.region, region) && self.is_defined(place)
+        let mut is_defined_inside = |variable: SymbolicVariable| {
+            let info = self.places.info(variable);
+            is_within(&self.regions, info.region, region) && self.is_defined(variable)
         };
         self.regions[region].counters.iter().any(|counter| tests(counter.place) > 2)
             || condition.any_place(&mut is_defined_inside)
-            || reached.any_place(&mut is_defined_inside)
+            || path_condition.any_place(&mut is_defined_inside)
     }
 
     /// Returns the loops whose counters a condition depends on, directly or through the bounds of an inner loop.
     fn counting(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
-        let mut places = Vec::new();
-        condition.places(&mut places);
+        let mut variables = Vec::new();
+        condition.places(&mut variables);
         let mut counting = Vec::new();
         for &region in chain.iter().rev() {
             let counters = &self.regions[region].counters;
-            if counters.iter().any(|counter| places.contains(&counter.place)) {
+            if counters.iter().any(|counter| variables.contains(&counter.place)) {
                 counting.push(region);
                 for counter in counters {
-                    places_of(&counter.first, &mut places);
-                    counter.last.iter().for_each(|last| places_of(last, &mut places));
+                    places_of(&counter.first, &mut variables);
+                    counter.last.iter().for_each(|last| places_of(last, &mut variables));
                 }
             }
         }
@@ -144,32 +144,34 @@ impl ValueStore {
 
     /// Returns the combinations of iterations to examine. `with_last` lists the loops whose last iteration is included.
     fn choices(&self, chain: &[LoopRegionId], with_last: &[LoopRegionId], stops: CalleeStops) -> Vec<Iterations> {
-        let mut all: Vec<Iterations> = vec![Iterations::new()];
+        let mut combinations: Vec<Iterations> = vec![Iterations::new()];
         for &region in chain {
-            let of = &self.regions[region];
-            let count = if with_last.contains(&region) { of.counters.len().min(MAX_COUNTERS) } else { 0 };
+            let loop_region = &self.regions[region];
+            let count = if with_last.contains(&region) { loop_region.counters.len().min(MAX_COUNTERS) } else { 0 };
             // If a callee may end the program, the last iterations need not be executed.
             let comes_to_end =
-                !of.exits.is_left_early() && (stops == CalleeStops::Ignored || !self.may_stop_in(region));
-            let is_there = |lasts: usize| {
-                (0..count).all(|at| lasts & (1 << at) == 0 || comes_to_end && of.counters[at].last.is_some())
+                !loop_region.exits.is_left_early() && (stops == CalleeStops::Ignored || !self.may_stop_in(region));
+            let is_available = |last_mask: usize| {
+                (0..count).all(|index| {
+                    last_mask & (1 << index) == 0 || comes_to_end && loop_region.counters[index].last.is_some()
+                })
             };
-            let ends = (0..1 << count).filter(|&lasts| is_there(lasts)).map(|lasts| {
-                let end = Iteration { region, lasts, shift: 0 };
+            let ends = (0..1 << count).filter(|&last_mask| is_available(last_mask)).map(|last_mask| {
+                let end = Iteration { region, lasts: last_mask, shift: 0 };
                 Iteration { shift: self.shift(end, chain).filter(|_| comes_to_end).unwrap_or(0), ..end }
             });
             let ends: SmallVec<[Iteration; 2]> = ends.collect();
             if let [end] = *ends {
-                all.iter_mut().for_each(|before| before.push(end));
+                combinations.iter_mut().for_each(|before| before.push(end));
                 continue;
             }
-            all = all
+            combinations = combinations
                 .iter()
                 .flat_map(|before| ends.iter().map(|&end| before.iter().copied().chain([end]).collect()))
                 .collect();
-            all.truncate(MAX_INSTANCES);
+            combinations.truncate(MAX_INSTANCES);
         }
-        all
+        combinations
     }
 
     /// Returns the offset from a loop's first or last iteration to the nearest iteration in which the inner loops run.
@@ -177,47 +179,57 @@ impl ValueStore {
     fn shift(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
         let [counter] = self.regions[end.region].counters.as_slice() else { return None };
         let shifts = chain.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner| {
-            let Condition::Compare(_, room) = &inner.runs else { return None };
+            let Condition::Compare(_, margin) = &inner.runs else { return None };
             let slope =
-                Some(room.coefficient(&Atom::SymbolicVariable(counter.place))).filter(|slope| slope.abs() == 1)?;
+                Some(margin.coefficient(&Atom::SymbolicVariable(counter.place))).filter(|slope| slope.abs() == 1)?;
             let value = end.value(&self.regions, 0)?;
-            let room = substitute(room, &|place| (place == counter.place).then(|| value.clone()))?.as_constant()?;
-            room.min(0).checked_mul(-slope)
+            let margin =
+                substitute(margin, &|variable| (variable == counter.place).then(|| value.clone()))?.as_constant()?;
+            margin.min(0).checked_mul(-slope)
         });
         shifts.max_by_key(|shift| shift.unsigned_abs()).filter(|_| counter.last.is_some())
     }
 
     /// Returns whether a procedure that is called in a loop may end the program.
     pub fn may_stop_in(&self, region: LoopRegionId) -> bool {
-        let of = &self.regions[region];
-        self.stopping_calls.iter().any(|&call| of.first <= call && call <= of.end)
+        let loop_region = &self.regions[region];
+        self.stopping_calls.iter().any(|&call| loop_region.first <= call && call <= loop_region.end)
     }
 
     /// Instantiates an obligation for the given iterations. Returns nothing if the instance would constrain only
     /// unknown values.
-    fn instance(&mut self, iterations: Iterations, reached: &Condition, condition: &Condition) -> Option<Instance> {
+    fn instance(
+        &mut self,
+        iterations: Iterations,
+        path_condition: &Condition,
+        condition: &Condition,
+    ) -> Option<Instance> {
         let replacement = self.replacements.numbers.get(&iterations).copied().unwrap_or_else(|| {
-            let made = self.replacement(&iterations);
-            self.replacements.numbers.insert(iterations.clone(), made);
-            made
+            let new_replacement = self.replacement(&iterations);
+            self.replacements.numbers.insert(iterations.clone(), new_replacement);
+            new_replacement
         })?;
-        let there = match self.replacements.all[replacement].reached.get(reached) {
-            Some(known) => Rc::clone(known),
+        let instance_path = match self.replacements.all[replacement].reached.get(path_condition) {
+            Some(cached_path) => Rc::clone(cached_path),
             None => {
-                let made = Rc::new(self.reached_there(replacement, &iterations, reached)?);
-                self.replacements.all[replacement].reached.insert(reached.clone(), Rc::clone(&made));
-                made
+                let new_path = Rc::new(self.reached_there(replacement, &iterations, path_condition)?);
+                self.replacements.all[replacement].reached.insert(path_condition.clone(), Rc::clone(&new_path));
+                new_path
             }
         };
-        if there.unreached == Condition::True {
+        if instance_path.unreached == Condition::True {
             return None;
         }
         let required = self.replaced(replacement, condition)?;
-        if there.unknown.iter().any(|&place| !required.mentions(place)) {
+        if instance_path.unknown.iter().any(|&variable| !required.mentions(variable)) {
             return None;
         }
-        let condition = Condition::any([there.unreached.clone(), required]);
-        (condition != Condition::True).then(|| Instance { iterations, condition, reached: there.around.clone() })
+        let condition = Condition::any([instance_path.unreached.clone(), required]);
+        (condition != Condition::True).then(|| Instance {
+            iterations,
+            condition,
+            reached: instance_path.around.clone(),
+        })
     }
 
     /// Returns the substitution that gives the loop counters their values in `iterations`, which must not be empty.
@@ -225,10 +237,10 @@ impl ValueStore {
         let replacement =
             self.replacements.all.push(Replacement { iterations: iterations.clone(), ..Replacement::default() });
         for iteration in iterations {
-            for at in 0..self.regions[iteration.region].counters.len() {
-                let place = self.regions[iteration.region].counters[at].place;
-                let value = self.replaced_term(replacement, &iteration.value(&self.regions, at)?)?;
-                self.replacements.all[replacement].terms.insert(place, value);
+            for index in 0..self.regions[iteration.region].counters.len() {
+                let variable = self.regions[iteration.region].counters[index].place;
+                let value = self.replaced_term(replacement, &iteration.value(&self.regions, index)?)?;
+                self.replacements.all[replacement].terms.insert(variable, value);
             }
         }
         Some(replacement)
@@ -240,88 +252,98 @@ impl ValueStore {
         &mut self,
         replacement: ReplacementId,
         iterations: &[Iteration],
-        reached: &Condition,
+        path_condition: &Condition,
     ) -> Option<ReachedThere> {
-        let (mut around, mut unreached, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
-        for part in reached.conjuncts() {
-            let there = self.replaced(replacement, part)?;
+        let (mut premises, mut unreached, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
+        for part in path_condition.conjuncts() {
+            let instantiated_part = self.replaced(replacement, part)?;
             // The loop-invariant conditions hold, and each loop runs with its current bounds.
             let mut counters = iterations.iter().flat_map(|iteration| &self.regions[iteration.region].counters);
-            if there == *part || counters.any(|counter| counter.runs == there && part.mentions(counter.place)) {
-                around.push(there);
+            if instantiated_part == *part
+                || counters.any(|counter| counter.runs == instantiated_part && part.mentions(counter.place))
+            {
+                premises.push(instantiated_part);
                 continue;
             }
-            if matches!(there, Condition::Compare(..) | Condition::Logical(..)) {
-                there.each_place(|place| {
-                    unknown.extend((self.is_opaque(place) && !self.is_defined(place)).then_some(place))
+            if matches!(instantiated_part, Condition::Compare(..) | Condition::Logical(..)) {
+                instantiated_part.each_place(|variable| {
+                    unknown.extend((self.is_opaque(variable) && !self.is_defined(variable)).then_some(variable))
                 });
             }
-            unreached.push(there.not());
+            unreached.push(instantiated_part.not());
         }
-        Some(ReachedThere { around: Condition::all(around), unreached: Condition::any(unreached), unknown })
+        Some(ReachedThere { around: Condition::all(premises), unreached: Condition::any(unreached), unknown })
     }
 
     /// Returns whether a variable has a definition, which may still be deferred.
-    fn is_defined(&self, place: SymbolicVariable) -> bool {
-        self.places.info(place).definition.is_some() || self.deferred.contains_key(&place)
+    fn is_defined(&self, variable: SymbolicVariable) -> bool {
+        self.places.info(variable).definition.is_some() || self.deferred.contains_key(&variable)
     }
 
     fn replaced(&mut self, replacement: ReplacementId, condition: &Condition) -> Option<Condition> {
-        if let Some(known) = self.replacements.all[replacement].conditions.get(condition) {
-            return Some(known.clone());
+        if let Some(cached_condition) = self.replacements.all[replacement].conditions.get(condition) {
+            return Some(cached_condition.clone());
         }
-        let around = self.replacements.all[replacement].iterations[0].region;
-        if !condition.any_place(&mut |place| is_within(&self.regions, self.places.info(place).region, around)) {
+        let outermost_loop = self.replacements.all[replacement].iterations[0].region;
+        if !condition
+            .any_place(&mut |variable| is_within(&self.regions, self.places.info(variable).region, outermost_loop))
+        {
             return Some(condition.clone());
         }
-        condition.each_place(|place| self.make_copy(replacement, place));
+        condition.each_place(|variable| self.make_copy(replacement, variable));
         let Replacement { terms, conditions, .. } = &mut self.replacements.all[replacement];
-        let made = condition.substitute(&|place| terms.get(&place).cloned())?;
-        conditions.insert(condition.clone(), made.clone());
-        Some(made)
+        let result = condition.substitute(&|variable| terms.get(&variable).cloned())?;
+        conditions.insert(condition.clone(), result.clone());
+        Some(result)
     }
 
     fn replaced_term(&mut self, replacement: ReplacementId, term: &Term) -> Option<Term> {
-        let mut places = Vec::new();
-        camfort_math::symbolic::places_of(term, &mut places);
-        places.into_iter().for_each(|place| self.make_copy(replacement, place));
+        let mut variables = Vec::new();
+        camfort_math::symbolic::places_of(term, &mut variables);
+        variables.into_iter().for_each(|variable| self.make_copy(replacement, variable));
         let terms = &self.replacements.all[replacement].terms;
-        substitute(term, &|place| terms.get(&place).cloned())
+        substitute(term, &|variable| terms.get(&variable).cloned())
     }
 
     /// Extends a substitution with a variable that differs between iterations. The variable maps to its value in the
     /// first iteration, if that value is known and applies, and otherwise to a fresh variable.
-    fn make_copy(&mut self, replacement: ReplacementId, place: SymbolicVariable) {
+    fn make_copy(&mut self, replacement: ReplacementId, variable: SymbolicVariable) {
         let Replacement { iterations, terms, .. } = &self.replacements.all[replacement];
-        let (around, info) = (iterations[0].region, self.places.info(place));
-        if !is_within(&self.regions, info.region, around) || terms.contains_key(&place) {
+        let (outermost_loop, info) = (iterations[0].region, self.places.info(variable));
+        if !is_within(&self.regions, info.region, outermost_loop) || terms.contains_key(&variable) {
             return;
         }
         let is_first = iterations.contains(&Iteration { region: info.region, lasts: 0, shift: 0 });
-        let first = self.regions[info.region].first_values.iter().find(|(of, _)| is_first && *of == place).cloned();
+        let first = self.regions[info.region]
+            .first_values
+            .iter()
+            .find(|(candidate, _)| is_first && *candidate == variable)
+            .cloned();
         let value = first.and_then(|(_, value)| self.replaced_term(replacement, &value)).unwrap_or_else(|| {
-            let info = self.places.info(place);
-            let region = self.regions[around].parent.unwrap_or_default();
+            let info = self.places.info(variable);
+            let region = self.regions[outermost_loop].parent.unwrap_or_default();
             let copy = self.places.add(PlaceInfo { region, definition: None, ..info.clone() });
-            if self.is_defined(place) {
-                self.deferred.insert(copy, Deferred::Copy(place, replacement));
+            if self.is_defined(variable) {
+                self.deferred.insert(copy, Deferred::Copy(variable, replacement));
             }
             place_term(copy)
         });
-        self.replacements.all[replacement].terms.insert(place, value);
+        self.replacements.all[replacement].terms.insert(variable, value);
     }
 
     /// Returns the condition that always holds for a variable.
-    pub fn definition(&mut self, place: SymbolicVariable) -> Option<Condition> {
-        match self.deferred.remove(&place) {
+    pub fn definition(&mut self, variable: SymbolicVariable) -> Option<Condition> {
+        match self.deferred.remove(&variable) {
             Some(Deferred::Copy(original, replacement)) => {
                 let definition = self.definition(original)?;
                 let definition = self.replaced(replacement, &definition)?;
-                self.places.define(place, definition);
+                self.places.define(variable, definition);
             }
-            Some(Deferred::Join(ways, terms)) => self.places.define(place, chosen(&place_term(place), &ways, &terms)),
+            Some(Deferred::Join(branches, terms)) => {
+                self.places.define(variable, chosen(&place_term(variable), &branches, &terms))
+            }
             None => {}
         }
-        self.places.info(place).definition.clone()
+        self.places.info(variable).definition.clone()
     }
 }

@@ -93,39 +93,39 @@ impl Places {
     }
 
     /// Returns the description of a variable.
-    pub fn info(&self, place: SymbolicVariable) -> &PlaceInfo {
-        &self.0[place.0 as usize]
+    pub fn info(&self, variable: SymbolicVariable) -> &PlaceInfo {
+        &self.0[variable.0 as usize]
     }
 
     /// Sets the condition that always holds for a variable.
-    pub fn define(&mut self, place: SymbolicVariable, definition: Condition) {
-        self.0[place.0 as usize].definition = Some(definition);
+    pub fn define(&mut self, variable: SymbolicVariable, definition: Condition) {
+        self.0[variable.0 as usize].definition = Some(definition);
     }
 
     /// Sets the name by which messages refer to a variable.
-    pub fn rename(&mut self, place: SymbolicVariable, text: &str) {
-        self.0[place.0 as usize].text = text.into();
+    pub fn rename(&mut self, variable: SymbolicVariable, text: &str) {
+        self.0[variable.0 as usize].text = text.into();
     }
 
     /// Marks a variable as unmodelled (opaque). `reads` lists the variables from which its value is computed.
-    pub fn give_up(&mut self, place: SymbolicVariable, reads: Vec<SymbolicVariable>) {
-        self.0[place.0 as usize].origin = PlaceOrigin::Opaque(reads.into());
+    pub fn give_up(&mut self, variable: SymbolicVariable, reads: Vec<SymbolicVariable>) {
+        self.0[variable.0 as usize].origin = PlaceOrigin::Opaque(reads.into());
     }
 
     /// Records that the value of an unmodelled variable also depends on `reads`.
-    pub fn add_reads(&mut self, place: SymbolicVariable, reads: impl IntoIterator<Item = SymbolicVariable>) {
-        if let PlaceOrigin::Opaque(known) | PlaceOrigin::Data(known) = &mut self.0[place.0 as usize].origin {
-            known.extend(reads);
-            known.sort_unstable();
-            known.dedup();
+    pub fn add_reads(&mut self, variable: SymbolicVariable, reads: impl IntoIterator<Item = SymbolicVariable>) {
+        if let PlaceOrigin::Opaque(inputs) | PlaceOrigin::Data(inputs) = &mut self.0[variable.0 as usize].origin {
+            inputs.extend(reads);
+            inputs.sort_unstable();
+            inputs.dedup();
         }
     }
 
     /// Records that the value of an unmodelled variable depends on a condition.
-    pub fn add_dependence(&mut self, place: SymbolicVariable, condition: &Condition) {
+    pub fn add_dependence(&mut self, variable: SymbolicVariable, condition: &Condition) {
         let mut reads = Vec::new();
         condition.places(&mut reads);
-        self.add_reads(place, reads);
+        self.add_reads(variable, reads);
     }
 
     /// Adds a variable and returns it as a term.
@@ -164,26 +164,30 @@ impl Places {
 
     /// Formats a factor, dividend or divisor, with parentheses where they are needed.
     fn operand_text(&self, term: &Term, is_divisor: bool) -> String {
-        let is_plain = match term.single_term().filter(|_| term.constant_term() == 0) {
-            Some((Atom::Applied(of), 1)) if of.operation == Operation::Product => !is_divisor,
-            Some((Atom::Applied(of), 1)) => of.operation != Operation::Quotient,
+        let needs_no_parentheses = match term.single_term().filter(|_| term.constant_term() == 0) {
+            Some((Atom::Applied(application), 1)) if application.operation == Operation::Product => !is_divisor,
+            Some((Atom::Applied(application), 1)) => application.operation != Operation::Quotient,
             Some((_, factor)) => factor == 1,
             None => term.as_constant().is_some_and(|number| number >= 0),
         };
-        if is_plain { self.text(term) } else { format!("({})", self.text(term)) }
+        if needs_no_parentheses { self.text(term) } else { format!("({})", self.text(term)) }
     }
 
     fn atom_text(&self, atom: &Atom) -> String {
-        let of = match atom {
-            Atom::SymbolicVariable(place) => return self.info(*place).text.to_string(),
-            Atom::Applied(of) => of,
+        let application = match atom {
+            Atom::SymbolicVariable(variable) => return self.info(*variable).text.to_string(),
+            Atom::Applied(application) => application,
         };
-        let each = |text: &dyn Fn(&Term) -> String| of.operands.iter().map(text).collect::<Vec<_>>();
-        let call = |name: &str| format!("{name}({})", each(&|operand| self.text(operand)).join(","));
-        match of.operation {
-            Operation::Product => each(&|factor| self.operand_text(factor, false)).join("*"),
+        let operand_texts = |text: &dyn Fn(&Term) -> String| application.operands.iter().map(text).collect::<Vec<_>>();
+        let call = |name: &str| format!("{name}({})", operand_texts(&|operand| self.text(operand)).join(","));
+        match application.operation {
+            Operation::Product => operand_texts(&|factor| self.operand_text(factor, false)).join("*"),
             Operation::Quotient => {
-                format!("{}/{}", self.operand_text(&of.operands[0], false), self.operand_text(&of.operands[1], true))
+                format!(
+                    "{}/{}",
+                    self.operand_text(&application.operands[0], false),
+                    self.operand_text(&application.operands[1], true)
+                )
             }
             Operation::Remainder => call("mod"),
             Operation::Modulo => call("modulo"),
@@ -196,10 +200,10 @@ impl Places {
 
 /// Returns `n` for the extent `max(0,n)`, and any other extent as it is.
 pub fn unclamped(extent: &Term) -> &Term {
-    if let Some((Atom::Applied(of), 1)) = extent.single_term()
-        && of.operation == Operation::Maximum
+    if let Some((Atom::Applied(application), 1)) = extent.single_term()
+        && application.operation == Operation::Maximum
         && extent.constant_term() == 0
-        && let [zero, size] = of.operands.as_slice()
+        && let [zero, size] = application.operands.as_slice()
         && zero.as_constant() == Some(0)
     {
         return size;

@@ -31,8 +31,8 @@ const MAX_PARTS: usize = 60;
 impl ValueStore {
     /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
     pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
-        let (places, deferred, replacements, inquired_bounds, ranges) = Default::default();
-        ValueStore { places, regions, deferred, replacements, stopping_calls, inquired_bounds, ranges }
+        let (variables, deferred, replacements, inquired_bounds, ranges) = Default::default();
+        ValueStore { places: variables, regions, deferred, replacements, stopping_calls, inquired_bounds, ranges }
     }
 
     /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.
@@ -42,37 +42,38 @@ impl ValueStore {
     }
 
     /// Returns the variables from which the value of an unmodelled variable is computed.
-    pub fn inputs_of(&self, place: SymbolicVariable) -> &[SymbolicVariable] {
-        match &self.places.info(place).origin {
+    pub fn inputs_of(&self, variable: SymbolicVariable) -> &[SymbolicVariable] {
+        match &self.places.info(variable).origin {
             PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
             PlaceOrigin::Entry(_) | PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => &[],
         }
     }
 
     /// Returns a sorted list of the given variables and of the inputs of each unmodelled variable among them.
-    pub fn with_inputs(&self, mut places: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
-        let sources: Vec<SymbolicVariable> = places.iter().flat_map(|&place| self.inputs_of(place)).copied().collect();
-        places.extend(sources);
-        places.sort_unstable();
-        places.dedup();
-        places
+    pub fn with_inputs(&self, mut variables: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
+        let sources: Vec<SymbolicVariable> =
+            variables.iter().flat_map(|&variable| self.inputs_of(variable)).copied().collect();
+        variables.extend(sources);
+        variables.sort_unstable();
+        variables.dedup();
+        variables
     }
 
     /// Returns the symbolic variable for the result of LBOUND or UBOUND. On the first request, `make` creates and
     /// defines it.
     pub fn inquired_bound(
         &mut self,
-        of: (LoopRegionId, Term, Term),
+        key: (LoopRegionId, Term, Term),
         make: impl FnOnce(&mut Self) -> (Term, Condition),
     ) -> Term {
-        if let Some(known) = self.inquired_bounds.get(&of) {
-            return known.clone();
+        if let Some(cached_term) = self.inquired_bounds.get(&key) {
+            return cached_term.clone();
         }
         let (term, definition) = make(self);
-        if let Some((Atom::SymbolicVariable(place), 1)) = term.single_term() {
-            self.places.define(*place, definition);
+        if let Some((Atom::SymbolicVariable(variable), 1)) = term.single_term() {
+            self.places.define(*variable, definition);
         }
-        self.inquired_bounds.insert(of, term.clone());
+        self.inquired_bounds.insert(key, term.clone());
         term
     }
 
@@ -87,8 +88,8 @@ impl ValueStore {
     }
 
     /// Returns whether a variable has an unmodelled value.
-    pub fn is_opaque(&self, place: SymbolicVariable) -> bool {
-        matches!(self.places.info(place).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
+    pub fn is_opaque(&self, variable: SymbolicVariable) -> bool {
+        matches!(self.places.info(variable).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
     }
 
     /// Replaces a long condition by an equivalent Boolean variable.
@@ -97,14 +98,14 @@ impl ValueStore {
             return condition;
         }
         let info = PlaceInfo { text: "a branch".into(), region, origin: PlaceOrigin::Joined, definition: None };
-        let place = self.places.add(info);
-        let same = Condition::any([
-            Condition::all([Condition::Logical(place, true), condition.clone()]),
-            Condition::all([Condition::Logical(place, false), condition.not()]),
+        let variable = self.places.add(info);
+        let equivalence = Condition::any([
+            Condition::all([Condition::Logical(variable, true), condition.clone()]),
+            Condition::all([Condition::Logical(variable, false), condition.not()]),
         ]);
-        if same.size() <= 4 * MAX_PARTS {
-            self.places.define(place, same);
+        if equivalence.size() <= 4 * MAX_PARTS {
+            self.places.define(variable, equivalence);
         }
-        Condition::Logical(place, true)
+        Condition::Logical(variable, true)
     }
 }

@@ -35,15 +35,15 @@ fn a_counter_takes_the_values_of_its_loop() {
     ] {
         let (mut store, region) = store_with_loop(&[]);
         let (range, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
-        let at = |number: i64| value_of(&value, &|_| number).expect("no overflow");
+        let value_at = |number: i64| value_of(&value, &|_| number).expect("no overflow");
         let values: Vec<i64> =
-            (-20..=20).filter(|&number| range.holds(&|_| number).expect("no overflow")).map(at).collect();
+            (-20..=20).filter(|&number| range.holds(&|_| number).expect("no overflow")).map(value_at).collect();
         assert_eq!(values, expected, "do i = {lower}, {upper}, {step}");
         let counter = &store.regions[region].counters[0];
         assert_eq!(counter.runs == Condition::True, !expected.is_empty());
         if !expected.is_empty() {
             let ends = [&counter.first, counter.last.as_ref().expect("a last value")]
-                .map(|end| at(end.as_constant().expect("a constant")));
+                .map(|end| value_at(end.as_constant().expect("a constant")));
             assert_eq!(ends, [lower, lower + (upper - lower) / step * step]);
         }
     }
@@ -55,9 +55,11 @@ fn sizes_that_pass(offset: i64, stopping_calls: &[usize], stops: CalleeStops) ->
     let size = place_term(variable(&mut store, "n"));
     let (range, value) = store.counter(region, "i".into(), constant(2), size, Some(1));
     let subscript = value.checked_add_constant(offset).expect("no overflow");
-    let within = Condition::all([at_most(&constant(2), &subscript), at_most(&subscript, &constant(6))]);
-    let instances = store.instances(&[region], &range, &within, stops);
-    (2..=9).filter(|&size| instances.iter().all(|it| it.condition.holds(&|_| size).expect("no overflow"))).collect()
+    let in_bounds = Condition::all([at_most(&constant(2), &subscript), at_most(&subscript, &constant(6))]);
+    let instances = store.instances(&[region], &range, &in_bounds, stops);
+    (2..=9)
+        .filter(|&size| instances.iter().all(|instance| instance.condition.holds(&|_| size).expect("no overflow")))
+        .collect()
 }
 
 #[test]
@@ -79,14 +81,17 @@ fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
     // The paths are taken for `x <= limit` and for `1 <= x`, so they overlap, complement each other, or leave a gap.
     for limit in [-1, 0, 1] {
         let (mut store, _) = store_with_loop(&[]);
-        let tested = variable(&mut store, "x");
-        let paths = [at_most(&place_term(tested), &constant(limit)), at_most(&constant(1), &place_term(tested))];
+        let selector = variable(&mut store, "x");
+        let paths = [at_most(&place_term(selector), &constant(limit)), at_most(&constant(1), &place_term(selector))];
         let conditions = BranchConditions::new(paths.iter());
         let joined = store.joined(|| "y".to_owned(), &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
-        let known = store.with_definitions(at_most(&constant(0), &joined));
+        let definitions = store.with_definitions(at_most(&constant(0), &joined));
         for x in -2..=2 {
-            let is_possible =
-                |&y: &i64| known.holds(&|place| if place == tested { x } else { y }).expect("no overflow");
+            let is_possible = |&y: &i64| {
+                definitions
+                    .holds(&|queried_variable| if queried_variable == selector { x } else { y })
+                    .expect("no overflow")
+            };
             let expected: &[i64] = match (x <= limit, 1 <= x) {
                 (true, true) => &[7, 8],
                 (true, false) => &[7],
@@ -117,7 +122,7 @@ fn the_largest_value_is_at_the_end_that_the_slope_selects() {
         let (mut store, region) = store_with_loop(&[]);
         let (_, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
         assert_eq!(store.largest_in_loops(&[region], &value), Some(constant(9)));
-        let falling = difference(&constant(10), &value).expect("no overflow");
-        assert_eq!(store.largest_in_loops(&[region], &falling), Some(constant(8)));
+        let decreasing_term = difference(&constant(10), &value).expect("no overflow");
+        assert_eq!(store.largest_in_loops(&[region], &decreasing_term), Some(constant(8)));
     }
 }

@@ -163,14 +163,14 @@ impl<'c> CircuitSearch<'c> {
         let mut decisions = 0;
         loop {
             let failing = self.required.iter().copied().filter(|&gate| !self.holds(gate));
-            let Some(hardest) = failing.max_by_key(|&gate| self.cost(gate)) else {
+            let Some(hardest_gate) = failing.max_by_key(|&gate| self.cost(gate)) else {
                 // An input that was cleared as a dead end may still serve a later requirement.
                 decided.retain(|&input| !self.states[input].value);
                 self.release(&decided);
                 return true;
             };
-            if self.cost(hardest) != IMPOSSIBLE && !limits::exceeds!(decisions, MAX_DECISIONS) {
-                let input = self.cheapest_input(hardest);
+            if self.cost(hardest_gate) != IMPOSSIBLE && !limits::exceeds!(decisions, MAX_DECISIONS) {
+                let input = self.cheapest_input(hardest_gate);
                 self.states[input] = SET;
                 decided.push(input);
                 decisions += 1;
@@ -189,15 +189,15 @@ impl<'c> CircuitSearch<'c> {
     /// Returns a subset of the inputs that keeps the gates true, and from which no single input can be removed.
     pub(super) fn minimal_inputs(&mut self, inputs: &[Gate], gates: &[Gate]) -> Vec<Gate> {
         let is_relevant = self.circuit.cone(gates);
-        let mut needed: Vec<Gate> = inputs.iter().copied().filter(|input| is_relevant[input.node()]).collect();
-        for index in (0..needed.len()).rev() {
-            let input = needed.remove(index);
-            self.restart(&needed);
+        let mut required_inputs: Vec<Gate> = inputs.iter().copied().filter(|input| is_relevant[input.node()]).collect();
+        for index in (0..required_inputs.len()).rev() {
+            let input = required_inputs.remove(index);
+            self.restart(&required_inputs);
             if !gates.iter().all(|&gate| self.holds(gate)) {
-                needed.insert(index, input);
+                required_inputs.insert(index, input);
             }
         }
-        needed
+        required_inputs
     }
 
     fn release(&mut self, inputs: &[usize]) {

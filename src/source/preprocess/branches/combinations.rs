@@ -37,7 +37,7 @@ impl BranchModel {
     pub fn named_combinations(&self, configuration: &Configuration) -> NamedCombinations<'_> {
         let (mut search, constraints) = self.search(&self.goals(BranchScope::Declarations));
         let overrides: FxHashSet<&MacroOverride> = configuration.overrides.iter().collect();
-        let inputs = self.inputs.iter().filter(|(_, one)| overrides.contains(one));
+        let inputs = self.inputs.iter().filter(|(_, macro_override)| overrides.contains(macro_override));
         let inputs: Vec<Gate> = inputs.map(|(gate, _)| *gate).collect();
         search.restart(&inputs);
         let active = self.runs.iter().filter(|run| search.holds(run.is_active)).collect();
@@ -54,25 +54,25 @@ impl BranchModel {
 impl NamedCombinations<'_> {
     /// Returns the combinations that may cause a finding, the likeliest first. Each is computed when it is requested.
     ///
-    /// `places` lists the files and lines that the finding refers to. The first entry is the finding's own location,
+    /// `locations` lists the files and lines that the finding refers to. The first entry is the finding's own location,
     /// which every combination activates.
-    pub fn near(&mut self, places: &[(&Path, u32)]) -> impl Iterator<Item = Configuration> {
-        let contains = |run: &GuardedLines, place: &(&Path, u32)| {
-            run.lines.contains(&place.1) && self.model.paths[run.text] == place.0
+    pub fn near(&mut self, locations: &[(&Path, u32)]) -> impl Iterator<Item = Configuration> {
+        let contains = |run: &GuardedLines, location: &(&Path, u32)| {
+            run.lines.contains(&location.1) && self.model.paths[run.text] == location.0
         };
-        let own = places.first().and_then(|place| self.active.iter().find(|run| contains(run, place)));
-        let own = own.map_or(Gate::TRUE, |run| run.is_active);
+        let finding_run = locations.first().and_then(|location| self.active.iter().find(|run| contains(run, location)));
+        let finding_branch = finding_run.map_or(Gate::TRUE, |run| run.is_active);
         // The branches that remain to be tried, the nearest last. Most findings need only their own branch.
-        let (mut branches, mut has_others) = (vec![own], false);
-        let (mut tried, mut proposed) = (FxHashSet::default(), Vec::new());
+        let (mut branches, mut has_others) = (vec![finding_branch], false);
+        let (mut tried_branches, mut proposed) = (FxHashSet::default(), Vec::new());
         std::iter::from_fn(move || {
             while proposed.len() < MAX_NAMED_COMBINATIONS && !self.is_exhausted() {
                 if branches.is_empty() && !std::mem::replace(&mut has_others, true) {
-                    branches = self.branches_by_distance(places);
+                    branches = self.branches_by_distance(locations);
                 }
                 let branch = branches.pop()?;
-                if tried.insert(branch)
-                    && let Some(combination) = self.combination(branch, own)
+                if tried_branches.insert(branch)
+                    && let Some(combination) = self.combination(branch, finding_branch)
                     && !proposed.contains(&combination)
                 {
                     proposed.push(combination.clone());
@@ -89,17 +89,20 @@ impl NamedCombinations<'_> {
     }
 
     /// Returns the conditions of the active branches, the nearest to any of the places last.
-    fn branches_by_distance(&self, places: &[(&Path, u32)]) -> Vec<Gate> {
+    fn branches_by_distance(&self, locations: &[(&Path, u32)]) -> Vec<Gate> {
         let mut runs = self.active.clone();
-        runs.sort_by_cached_key(|run| (places.iter().map(|place| self.model.distance(run, place)).min(), run.scope));
+        runs.sort_by_cached_key(|run| {
+            (locations.iter().map(|location| self.model.distance(run, location)).min(), run.scope)
+        });
         runs.iter().rev().map(|run| run.is_active).collect()
     }
 
-    /// Returns the overrides that a branch needs, if it needs any and they also make the gate `own` true.
-    fn combination(&mut self, branch: Gate, own: Gate) -> Option<Configuration> {
+    /// Returns the overrides that a branch needs, if it needs any and they also make the gate `finding_branch` true.
+    fn combination(&mut self, branch: Gate, finding_branch: Gate) -> Option<Configuration> {
         let minimal = || self.search.minimal_inputs(&self.inputs, &[&self.constraints[..], &[branch]].concat());
-        let needed = self.needed.entry(branch).or_insert_with(minimal);
-        self.search.restart(needed);
-        (!needed.is_empty() && self.search.holds(own)).then(|| self.model.configuration(&self.search))
+        let required_inputs = self.needed.entry(branch).or_insert_with(minimal);
+        self.search.restart(required_inputs);
+        (!required_inputs.is_empty() && self.search.holds(finding_branch))
+            .then(|| self.model.configuration(&self.search))
     }
 }

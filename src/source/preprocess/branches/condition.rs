@@ -68,8 +68,8 @@ fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
     if let Some(operand) = text.strip_prefix(b"!").filter(|_| depth <= MAX_DEPTH) {
         return Some(BranchCondition::Not(Box::new(parse_operand(operand, depth + 1)?)));
     }
-    if let Some(inside) = inside_parentheses(text) {
-        return Some(parse_expression(inside, depth + 1));
+    if let Some(inner_text) = inside_parentheses(text) {
+        return Some(parse_expression(inner_text, depth + 1));
     }
     match split_word(text) {
         (b"defined", operand) => match split_word(inside_parentheses(operand.trim_ascii()).unwrap_or(operand)) {
@@ -83,22 +83,22 @@ fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
 
 /// Returns the text between the parentheses, if one pair of parentheses encloses all of `text`.
 fn inside_parentheses(text: &[u8]) -> Option<&[u8]> {
-    let inside = text.strip_prefix(b"(")?.strip_suffix(b")")?;
+    let inner_text = text.strip_prefix(b"(")?.strip_suffix(b")")?;
     let mut depth = 0_i64;
-    let stays_inside = inside.iter().all(|&byte| {
+    let stays_inside = inner_text.iter().all(|&byte| {
         depth += i64::from(byte == b'(') - i64::from(byte == b')');
         depth >= 0
     });
-    stays_inside.then_some(inside)
+    stays_inside.then_some(inner_text)
 }
 
 fn split_outside_parentheses<'t>(text: &'t [u8], operator: &[u8]) -> Vec<&'t [u8]> {
     let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_i64);
-    for (at, &byte) in text.iter().enumerate() {
+    for (index, &byte) in text.iter().enumerate() {
         depth += i64::from(byte == b'(') - i64::from(byte == b')');
-        if depth == 0 && at >= start && byte == operator[0] && text[at..].starts_with(operator) {
-            parts.push(&text[start..at]);
-            start = at + operator.len();
+        if depth == 0 && index >= start && byte == operator[0] && text[index..].starts_with(operator) {
+            parts.push(&text[start..index]);
+            start = index + operator.len();
         }
     }
     parts.push(&text[start..]);

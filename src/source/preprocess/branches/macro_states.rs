@@ -95,15 +95,15 @@ impl<'u> MacroStates<'u> {
         let is_overridden = self.state(&directive.name).is_overridden;
         let is_skipped = if directive.is_option && is_in_header { is_overridden } else { Gate::FALSE };
         let circuit = &mut self.circuit;
-        let applies = circuit.and(is_reached, !is_skipped);
+        let is_applied = circuit.and(is_reached, !is_skipped);
         let Some(state) = self.states.get_mut(&directive.name) else { return };
         state.is_defined = match directive.definition {
-            Some(_) => circuit.or(applies, state.is_defined),
-            None => circuit.and(!applies, state.is_defined),
+            Some(_) => circuit.or(is_applied, state.is_defined),
+            None => circuit.and(!is_applied, state.is_defined),
         };
         if !state.values.is_empty() {
             let text = directive.definition.as_ref().map(|_| MacroValue::Text(directive.value().into()));
-            assign(circuit, &mut state.values, applies, text.unwrap_or(MacroValue::Undefined));
+            assign(circuit, &mut state.values, is_applied, text.unwrap_or(MacroValue::Undefined));
         }
     }
 
@@ -112,14 +112,14 @@ impl<'u> MacroStates<'u> {
         match condition {
             BranchCondition::Defined(name) => self.state(name).is_defined,
             BranchCondition::Not(operand) => !self.condition(operand),
-            BranchCondition::All(operands) => operands.iter().fold(Gate::TRUE, |all, operand| {
+            BranchCondition::All(operands) => operands.iter().fold(Gate::TRUE, |conjunction, operand| {
                 let operand = self.condition(operand);
-                self.circuit.and(all, operand)
+                self.circuit.and(conjunction, operand)
             }),
             // Among equally cheap operands the search prefers the newest gate, which is then the first operand.
-            BranchCondition::Any(operands) => operands.iter().rev().fold(Gate::FALSE, |any, operand| {
+            BranchCondition::Any(operands) => operands.iter().rev().fold(Gate::FALSE, |disjunction, operand| {
                 let operand = self.condition(operand);
-                self.circuit.or(any, operand)
+                self.circuit.or(disjunction, operand)
             }),
             BranchCondition::Integer(text) => self.integer_condition(text),
         }
@@ -127,10 +127,10 @@ impl<'u> MacroStates<'u> {
 
     /// Evaluates an integer condition for each combination of the values of the macros that it reads.
     fn integer_condition(&mut self, text: &[u8]) -> Gate {
-        let mut holds = Gate::FALSE;
+        let mut result = Gate::FALSE;
         let mut pending: Vec<(Gate, MacroChoices)> = vec![(Gate::TRUE, Vec::new())];
         let mut visited = 0;
-        while let Some((applies, chosen)) = pending.pop() {
+        while let Some((guard, chosen)) = pending.pop() {
             visited += 1;
             if limits::exceeds!(visited, MAX_COMBINATIONS) {
                 break;
@@ -140,20 +140,20 @@ impl<'u> MacroStates<'u> {
                 MacroValue::Undefined | MacroValue::Number(_) => None,
             });
             let mut names = bodies.chain([text]).flat_map(words).filter(|word| !word[0].is_ascii_digit());
-            let Some(name) = names.find(|name| chosen.iter().all(|(known, _)| known != name)) else {
+            let Some(name) = names.find(|name| chosen.iter().all(|(chosen_name, _)| chosen_name != name)) else {
                 if is_true_with(text, &chosen) {
-                    holds = self.circuit.or(holds, applies);
+                    result = self.circuit.or(result, guard);
                 }
                 continue;
             };
             for (gate, value) in self.state(name).values.clone() {
-                let applies = self.circuit.and(applies, gate);
-                if applies != Gate::FALSE {
-                    pending.push((applies, [&chosen[..], &[(name.to_vec(), value)]].concat()));
+                let value_guard = self.circuit.and(guard, gate);
+                if value_guard != Gate::FALSE {
+                    pending.push((value_guard, [&chosen[..], &[(name.to_vec(), value)]].concat()));
                 }
             }
         }
-        holds
+        result
     }
 
     fn state(&mut self, name: &[u8]) -> &SymbolicMacro {
@@ -205,14 +205,14 @@ impl<'u> MacroStates<'u> {
     }
 }
 
-/// Records that a macro has `value` when the gate `applies` is true. Otherwise the macro keeps its earlier values.
-fn assign(circuit: &mut Circuit, values: &mut Vec<(Gate, MacroValue)>, applies: Gate, value: MacroValue) {
-    values.iter_mut().for_each(|(gate, _)| *gate = circuit.and(*gate, !applies));
+/// Records that a macro has `value` when the gate `guard` is true. Otherwise the macro keeps its earlier values.
+fn assign(circuit: &mut Circuit, values: &mut Vec<(Gate, MacroValue)>, guard: Gate, value: MacroValue) {
+    values.iter_mut().for_each(|(gate, _)| *gate = circuit.and(*gate, !guard));
     values.retain(|(gate, _)| *gate != Gate::FALSE);
-    if let Some((gate, _)) = values.iter_mut().find(|(_, known)| *known == value) {
-        *gate = circuit.or(*gate, applies);
+    if let Some((gate, _)) = values.iter_mut().find(|(_, existing_value)| *existing_value == value) {
+        *gate = circuit.or(*gate, guard);
     } else if !limits::exceeds!(values.len(), 2 * MAX_VALUES) {
-        values.push((applies, value));
+        values.push((guard, value));
     }
 }
 
@@ -278,7 +278,7 @@ fn with_neighbours(settings: &[MacroSetting]) -> Vec<MacroSetting> {
     let examples = [1, 0].into_iter().chain(neighbours).map(MacroSetting::Example);
     let mut distinct: Vec<MacroSetting> = Vec::new();
     for setting in settings.iter().copied().chain(examples) {
-        if distinct.iter().all(|known| number(known) != number(&setting))
+        if distinct.iter().all(|existing_setting| number(existing_setting) != number(&setting))
             && !limits::reached!(MAX_VALUES, distinct.len() == MAX_VALUES)
         {
             distinct.push(setting);

@@ -117,9 +117,9 @@ impl OpenConditional {
     /// Returns the condition under which the next branch of the conditional is compiled. `condition` is `None` for
     /// `#else`.
     fn next_branch(&mut self, condition: Option<&BranchCondition>, macros: &mut MacroStates<'_>) -> Gate {
-        let holds = condition.map_or(Gate::TRUE, |condition| macros.condition(condition));
-        let is_active = macros.circuit.and(self.remaining, holds);
-        self.remaining = macros.circuit.and(self.remaining, !holds);
+        let is_true = condition.map_or(Gate::TRUE, |condition| macros.condition(condition));
+        let is_active = macros.circuit.and(self.remaining, is_true);
+        self.remaining = macros.circuit.and(self.remaining, !is_true);
         is_active
     }
 }

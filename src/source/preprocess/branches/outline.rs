@@ -129,11 +129,12 @@ impl TextOutline {
 
     /// Returns the macro of the file's include guard (`#ifndef X` followed by `#define X`), if it has one.
     pub(super) fn include_guard(&self) -> Option<&[u8]> {
-        let [OutlineItem::If(BranchCondition::Not(tested)), OutlineItem::Macro(directive), rest @ ..] = &self.items[..]
+        let [OutlineItem::If(BranchCondition::Not(operand)), OutlineItem::Macro(directive), rest @ ..] =
+            &self.items[..]
         else {
             return None;
         };
-        let is_tested = matches!(&**tested, BranchCondition::Defined(name) if *name == directive.name);
+        let is_tested = matches!(&**operand, BranchCondition::Defined(name) if *name == directive.name);
         let encloses_all = branch_lengths(&self.items)[0] == self.items.len() - 1 && rest.len() > 1;
         (is_tested && encloses_all).then_some(&directive.name)
     }
@@ -154,7 +155,8 @@ impl TextOutline {
         }
         self.add_text(number, 1);
         let (word, rest) = split_word(line);
-        self.has_procedures = self.has_procedures || PROCEDURE_WORDS.iter().any(|one| one.eq_ignore_ascii_case(word));
+        self.has_procedures =
+            self.has_procedures || PROCEDURE_WORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(word));
         if word.eq_ignore_ascii_case(b"include") && matches!(rest.trim_ascii_start(), [b'\'' | b'"', ..]) {
             self.items.push(OutlineItem::Include(rest.to_vec()));
         }
@@ -199,7 +201,7 @@ impl TextOutline {
             index += if is_small_branch { lengths[index].max(1) } else { 1 };
         }
         in_main_part.retain(|&index| {
-            matches!(&self.items[index], OutlineItem::Macro(one) if counts[&one.name[..]] == 1 && one.value().is_empty())
+            matches!(&self.items[index], OutlineItem::Macro(directive) if counts[&directive.name[..]] == 1 && directive.value().is_empty())
         });
         for index in in_main_part {
             if let OutlineItem::Macro(directive) = &mut self.items[index] {

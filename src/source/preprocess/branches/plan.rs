@@ -46,7 +46,11 @@ impl BranchModel {
     /// Returns the macros on which the code or the declarations of the file may depend.
     pub fn switches(&self) -> FxHashSet<String> {
         let search = CircuitSearch::new(&self.circuit, &self.goals(BranchScope::Declarations));
-        self.inputs.iter().filter(|(input, _)| search.depends_on(*input)).map(|(_, one)| one.name.clone()).collect()
+        self.inputs
+            .iter()
+            .filter(|(input, _)| search.depends_on(*input))
+            .map(|(_, macro_override)| macro_override.name.clone())
+            .collect()
     }
 
     /// Returns the distinct conditions under which the lines in `scope` are compiled. The conditions that guard the
@@ -80,8 +84,8 @@ impl BranchModel {
     /// Returns the configuration in which the inputs have their current values in a search.
     pub(super) fn configuration(&self, search: &CircuitSearch<'_>) -> Configuration {
         let set = self.inputs.iter().filter(|(gate, _)| search.holds(*gate));
-        let mut overrides: Vec<MacroOverride> = set.map(|(_, one)| one.clone()).collect();
-        overrides.dedup_by(|later, first| later.name == first.name);
+        let mut overrides: Vec<MacroOverride> = set.map(|(_, macro_override)| macro_override.clone()).collect();
+        overrides.dedup_by(|duplicate, first| duplicate.name == first.name);
         Configuration { overrides, has_openmp: false }
     }
 }

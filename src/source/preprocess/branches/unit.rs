@@ -104,9 +104,10 @@ impl OutlineReader<'_> {
     fn find(&mut self, including: usize, operand: &[u8]) -> Option<usize> {
         let name = unquoted_name(self.file_macros.get(operand).map_or(operand, Vec::as_slice))?;
         let (name, texts) = (String::from_utf8_lossy(name), &mut self.unit.texts);
-        let found = find_included(&texts[including].0, name.trim(), self.options, &mut self.known_texts).ok()?;
-        texts.iter().position(|(path, _)| *path == found.path).or_else(|| {
-            texts.push((found.path, Rc::new(TextOutline::new(&found.bytes, self.form))));
+        let included_text =
+            find_included(&texts[including].0, name.trim(), self.options, &mut self.known_texts).ok()?;
+        texts.iter().position(|(path, _)| *path == included_text.path).or_else(|| {
+            texts.push((included_text.path, Rc::new(TextOutline::new(&included_text.bytes, self.form))));
             Some(texts.len() - 1)
         })
     }

@@ -11,33 +11,43 @@ use crate::computations::{BasedIndex, WrittenSubscript};
 /// that swap the constants of two subscripts.
 pub(super) fn subscripts(
     checked: &CheckedStatement<'_>,
-    written: &[WrittenSubscript],
+    written_subscripts: &[WrittenSubscript],
     texts: &[String],
 ) -> Vec<NewSubscript> {
-    let of_reads = checked.all_reads().flat_map(|read| &read.subscripts).filter_map(|one| one.based.as_ref());
-    let all = of_reads.chain(checked.computation.left.bases().map(|(_, index)| index));
-    let bases: BTreeSet<_> = all.filter(|one| one.name.is_some()).filter_map(|one| one.with_offset(0)).collect();
-    let change = |slip, edits: &[(usize, &BasedIndex, i64)]| {
+    let read_indices =
+        checked.all_reads().flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
+    let based_indices = read_indices.chain(checked.computation.left.bases().map(|(_, index)| index));
+    let bases: BTreeSet<_> =
+        based_indices.filter(|index| index.name.is_some()).filter_map(|index| index.with_offset(0)).collect();
+    let change = |mistake, edits: &[(usize, &BasedIndex, i64)]| {
         let (mut texts, mut indices) = (texts.to_vec(), Vec::new());
         for &(dimension, base, offset) in edits {
-            let (index, by) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
-            texts[dimension] = index.text().unwrap_or_else(|| moved_bound(&texts[dimension], by));
+            let (index, shift) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
+            texts[dimension] = index.text().unwrap_or_else(|| moved_bound(&texts[dimension], shift));
             indices.push((dimension, index));
         }
-        Some(NewSubscript { slip, edit: CoordinateEdit::Rebase(indices), texts })
+        Some(NewSubscript { slip: mistake, edit: CoordinateEdit::Rebase(indices), texts })
     };
-    let based = written.iter().enumerate().filter_map(|(dimension, one)| Some((dimension, one.based.as_ref()?)));
-    let mut found = Vec::new();
-    for (at, index) in based.clone() {
+    let based = written_subscripts
+        .iter()
+        .enumerate()
+        .filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
+    let mut candidates = Vec::new();
+    for (dimension, index) in based.clone() {
         let offset = index.offset;
         if index.name.is_some() {
-            found.extend(change(Slip::Sign, &[(at, index, offset.saturating_neg())]));
-            found.extend(bases.iter().filter_map(|base| change(Slip::Variable, &[(at, base, offset)])));
+            candidates.extend(change(Slip::Sign, &[(dimension, index, offset.saturating_neg())]));
+            candidates.extend(bases.iter().filter_map(|base| change(Slip::Variable, &[(dimension, base, offset)])));
         }
-        found.extend(distances().filter_map(|by| change(slip_of(by), &[(at, index, offset.checked_add(by)?)])));
-        for (before, other) in based.clone().take_while(|&(before, _)| before < at) {
-            found.extend(change(Slip::Swap, &[(at, index, other.offset), (before, other, offset)]));
+        candidates.extend(
+            distances().filter_map(|shift| change(slip_of(shift), &[(dimension, index, offset.checked_add(shift)?)])),
+        );
+        for (before, earlier_index) in based.clone().take_while(|&(before, _)| before < dimension) {
+            candidates.extend(change(
+                Slip::Swap,
+                &[(dimension, index, earlier_index.offset), (before, earlier_index, offset)],
+            ));
         }
     }
-    found
+    candidates
 }

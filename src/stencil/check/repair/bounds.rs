@@ -11,18 +11,18 @@ pub(super) fn split_number(text: &str) -> (&str, i64) {
             [.., sign @ (b'+' | b'-')] => (&head[..head.len() - 1], if *sign == b'+' { 1 } else { -1 }),
             _ => return (rest, sum),
         };
-        let Some(more) = digits.parse::<i64>().ok().and_then(|value| sum.checked_add(sign * value)) else {
+        let Some(new_sum) = digits.parse::<i64>().ok().and_then(|value| sum.checked_add(sign * value)) else {
             return (rest, sum);
         };
-        (rest, sum) = (head, more);
+        (rest, sum) = (head, new_sum);
     }
 }
 
-/// Adds `by` to the text of an integer expression, merging it with a trailing constant: `n+1` plus 1 gives `n+2`.
-pub(super) fn moved_bound(text: &str, by: i64) -> String {
+/// Adds `shift` to the text of an integer expression, merging it with a trailing constant: `n+1` plus 1 gives `n+2`.
+pub(super) fn moved_bound(text: &str, shift: i64) -> String {
     let (head, number) = split_number(text);
-    match number.checked_add(by) {
-        None => format!("{text}{by:+}"),
+    match number.checked_add(shift) {
+        None => format!("{text}{shift:+}"),
         Some(number) if head.is_empty() => number.to_string(),
         Some(0) => head.to_owned(),
         Some(number) => format!("{head}{number:+}"),
@@ -41,9 +41,9 @@ impl<'t> SectionText<'t> {
     /// Parses a subscript as a triplet.
     pub(super) fn parse(text: &'t str) -> Option<Self> {
         let mut depth = 0;
-        let mut colons = text.bytes().enumerate().filter_map(|(at, byte)| {
+        let mut colons = text.bytes().enumerate().filter_map(|(index, byte)| {
             depth += i32::from(byte == b'(') - i32::from(byte == b')');
-            (byte == b':' && depth == 0).then_some(at)
+            (byte == b':' && depth == 0).then_some(index)
         });
         let (first, second) = (colons.next()?, colons.next().unwrap_or(text.len()));
         Some(SectionText { lower: &text[..first], upper: &text[first + 1..second], stride: &text[second..] })
@@ -56,32 +56,33 @@ impl<'t> SectionText<'t> {
 
     /// Returns how much longer this section is than `other`, or `None` if their bounds cannot be compared as text.
     fn excess(&self, other: &SectionText<'_>) -> Option<i64> {
-        let distance = |one: &str, other: &str| {
-            let ((head, number), (other_head, other_number)) = (split_number(one), split_number(other));
-            let are_alike = head.eq_ignore_ascii_case(other_head) && one.is_empty() == other.is_empty();
-            number.checked_sub(other_number).filter(|_| are_alike)
+        let distance = |left: &str, right: &str| {
+            let ((head, number), (right_head, right_number)) = (split_number(left), split_number(right));
+            let are_comparable = head.eq_ignore_ascii_case(right_head) && left.is_empty() == right.is_empty();
+            number.checked_sub(right_number).filter(|_| are_comparable)
         };
         let excess = distance(self.upper, other.upper)?.checked_sub(distance(self.lower, other.lower)?);
         excess.filter(|_| self.stride.eq_ignore_ascii_case(other.stride))
     }
 
-    /// Returns the possible texts of this section after its lower bound is increased by `by`. The upper bound is
+    /// Returns the possible texts of this section after its lower bound is increased by `shift`. The upper bound is
     /// increased too, unless changing only the lower bound gives the section the same length as the sections in
-    /// `others`.
-    pub(super) fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
-        let excesses: Vec<i64> = others.iter().filter_map(|other| self.excess(&SectionText::parse(other)?)).collect();
+    /// `other_sections`.
+    pub(super) fn moved(&self, shift: i64, other_sections: &[String]) -> Vec<String> {
+        let excesses: Vec<i64> =
+            other_sections.iter().filter_map(|text| self.excess(&SectionText::parse(text)?)).collect();
         let SectionText { lower, upper, stride } = *self;
-        let mut found = Vec::new();
+        let mut upper_bounds = Vec::new();
         if !upper.is_empty() && excesses.iter().all(|&excess| excess == 0) {
-            found.push(moved_bound(upper, by));
+            upper_bounds.push(moved_bound(upper, shift));
         }
         // If the texts are inconclusive, offer both or neither, because `--fix-code` applies a hint that is the only
         // one.
-        if excesses.iter().all(|&excess| excess == by) && !(excesses.is_empty() && self.is_open()) {
-            found.push(upper.to_owned());
+        if excesses.iter().all(|&excess| excess == shift) && !(excesses.is_empty() && self.is_open()) {
+            upper_bounds.push(upper.to_owned());
         }
-        let ends = found.iter().filter(|_| !lower.is_empty());
-        ends.map(|upper| format!("{}:{upper}{stride}", moved_bound(lower, by))).collect()
+        let ends = upper_bounds.iter().filter(|_| !lower.is_empty());
+        ends.map(|upper| format!("{}:{upper}{stride}", moved_bound(lower, shift))).collect()
     }
 }
 
@@ -91,7 +92,7 @@ mod tests {
 
     #[test]
     fn a_bound_is_moved_in_the_numbers_at_its_end() {
-        for (text, by, expected) in [
+        for (text, shift, expected) in [
             ("1", 1, "2"),
             ("-1", 1, "0"),
             ("n", -1, "n-1"),
@@ -102,18 +103,23 @@ mod tests {
             ("x2*3", 1, "x2*3+1"),
             ("n*-3", 1, "n*-3+1"),
         ] {
-            assert_eq!(moved_bound(text, by), expected);
+            assert_eq!(moved_bound(text, shift), expected);
         }
     }
 
     #[test]
     fn a_section_that_is_moved_conforms_with_the_others() {
-        let moved =
-            |text: &str, other: &str| SectionText::parse(text).expect("a section").moved(-1, &[other.to_owned()]);
-        assert_eq!(moved("2:n-1", "2:N-1"), ["1:n-2"]);
-        assert_eq!(moved("2:n-2", "2:n-1"), ["1:n-2"]);
-        assert_eq!(moved("f(1:2):n:2", ":"), ["f(1:2)-1:n-1:2", "f(1:2)-1:n:2"]);
-        assert!(moved("2:n", "2:n-2").is_empty() && moved("2:", "2:").is_empty() && moved(":n", ":n").is_empty());
-        assert!(moved("2:", "1:n").is_empty());
+        let move_down = |text: &str, other_section: &str| {
+            SectionText::parse(text).expect("a section").moved(-1, &[other_section.to_owned()])
+        };
+        assert_eq!(move_down("2:n-1", "2:N-1"), ["1:n-2"]);
+        assert_eq!(move_down("2:n-2", "2:n-1"), ["1:n-2"]);
+        assert_eq!(move_down("f(1:2):n:2", ":"), ["f(1:2)-1:n-1:2", "f(1:2)-1:n:2"]);
+        assert!(
+            move_down("2:n", "2:n-2").is_empty()
+                && move_down("2:", "2:").is_empty()
+                && move_down(":n", ":n").is_empty()
+        );
+        assert!(move_down("2:", "1:n").is_empty());
     }
 }

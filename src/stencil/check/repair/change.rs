@@ -95,22 +95,22 @@ pub(super) enum CoordinateEdit {
 }
 
 impl CoordinateEdit {
-    fn apply(&self, coordinates: &mut Vec<Coordinate>, written: &mut Vec<WrittenSubscript>) {
+    fn apply(&self, coordinates: &mut Vec<Coordinate>, subscripts: &mut Vec<WrittenSubscript>) {
         match self {
             CoordinateEdit::Set(new) => {
                 for (dimension, coordinate) in new {
                     coordinates[*dimension] = coordinate.clone();
-                    written[*dimension].based = None;
+                    subscripts[*dimension].based = None;
                 }
             }
             CoordinateEdit::Permute(from) => {
-                *coordinates = from.iter().map(|&at| coordinates[at].clone()).collect();
-                *written = from.iter().map(|&at| written[at].clone()).collect();
+                *coordinates = from.iter().map(|&dimension| coordinates[dimension].clone()).collect();
+                *subscripts = from.iter().map(|&dimension| subscripts[dimension].clone()).collect();
             }
             CoordinateEdit::Rebase(new) => {
                 for (dimension, index) in new {
                     coordinates[*dimension] = Coordinate::Absolute(index.absolute());
-                    written[*dimension].based = Some(index.clone());
+                    subscripts[*dimension].based = Some(index.clone());
                 }
             }
         }
@@ -124,11 +124,13 @@ pub(super) fn of_reference(
     array: ArrayId,
     span: Span,
 ) -> Vec<Change> {
-    let all = checked.reads(array);
+    let original_reads = checked.reads(array);
     // A read that is not written at this span cannot be changed here.
-    let Some(pattern) = all.iter().find(|read| read.span == span && read.ordinal == 0) else { return Vec::new() };
+    let Some(pattern) = original_reads.iter().find(|read| read.span == span && read.ordinal == 0) else {
+        return Vec::new();
+    };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
-    let mut found = Vec::new();
+    let mut changes = Vec::new();
     let variables = checked.variables_at(pattern.statement);
     let conforming = |axis| sections(input, checked, axis, span);
     let candidates = subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &conforming);
@@ -136,7 +138,7 @@ pub(super) fn of_reference(
         if moves_lower_bound(input, checked.key(array), &texts, &new.texts) {
             continue;
         }
-        let mut reads = all.to_vec();
+        let mut reads = original_reads.to_vec();
         for read in reads.iter_mut().filter(|read| read.span == span && read.coordinates.len() == texts.len()) {
             new.edit.apply(&mut read.coordinates, &mut read.subscripts);
         }
@@ -147,7 +149,7 @@ pub(super) fn of_reference(
         };
         let changed = ChangedComputation { left: None, reads: [(array, reads)].into() };
         let subscripts = [texts.clone(), new.texts];
-        found.push(Change {
+        changes.push(Change {
             slip: new.slip,
             site: ChangeSite::Reference(array),
             span,
@@ -156,20 +158,21 @@ pub(super) fn of_reference(
             changed,
         });
     }
-    found
+    changes
 }
 
 /// Returns whether a repair can shift every subscript of a read. It cannot shift a computed index such as `ip`, a
 /// section such as `2:`, or a read inside a function.
 pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
-    let is_movable = |(written, coordinate): (&WrittenSubscript, &Coordinate)| match (written.form, coordinate.axis()) {
-        (WrittenForm::Direct, _) | (_, None) => true,
-        (WrittenForm::Computed, Some(_)) | (WrittenForm::Several, Some(Axis::Variable(_))) => false,
-        (WrittenForm::Several, Some(Axis::Section(_))) => {
-            let text = notation::compact(input.scopes.tree, written.span).unwrap_or_default();
-            !SectionText::parse(&text).is_some_and(|section| section.is_open())
-        }
-    };
+    let is_movable =
+        |(subscript, coordinate): (&WrittenSubscript, &Coordinate)| match (subscript.form, coordinate.axis()) {
+            (WrittenForm::Direct, _) | (_, None) => true,
+            (WrittenForm::Computed, Some(_)) | (WrittenForm::Several, Some(Axis::Variable(_))) => false,
+            (WrittenForm::Several, Some(Axis::Section(_))) => {
+                let text = notation::compact(input.scopes.tree, subscript.span).unwrap_or_default();
+                !SectionText::parse(&text).is_some_and(|section| section.is_open())
+            }
+        };
     read.ordinal == 0 && read.subscripts.iter().zip(&read.coordinates).all(is_movable)
 }
 
@@ -178,16 +181,20 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
     let left = &checked.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
-    let mut found = Vec::new();
+    let mut changes = Vec::new();
     // A neighbourhood index may be written out; any other stays as it is, since the kind of computation depends on it.
-    let mut written = pattern.subscripts.clone();
-    for (one, axis) in written.iter_mut().zip(&left.subscripts).filter(|(one, _)| one.form != WrittenForm::Several) {
-        one.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
+    let mut written_subscripts = pattern.subscripts.clone();
+    for (subscript, axis) in written_subscripts
+        .iter_mut()
+        .zip(&left.subscripts)
+        .filter(|(subscript, _)| subscript.form != WrittenForm::Several)
+    {
+        subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
     }
     let variables = checked.variables_at(checked.computation.statement);
     let conforming = |axis| sections(input, checked, axis, pattern.span);
-    let candidates = subscripts(input, &written, &coordinates, &texts, &variables, &conforming);
-    for new in candidates.into_iter().chain(based::subscripts(checked, &written, &texts)) {
+    let candidates = subscripts(input, &written_subscripts, &coordinates, &texts, &variables, &conforming);
+    for new in candidates.into_iter().chain(based::subscripts(checked, &written_subscripts, &texts)) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
@@ -210,7 +217,7 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
         let Some(replacement) = replacement else { continue };
         let changed = ChangedComputation { left: Some(changed), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
-        found.push(Change {
+        changes.push(Change {
             slip: new.slip,
             site: ChangeSite::LeftSide,
             span: pattern.span,
@@ -219,7 +226,7 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
             changed,
         });
     }
-    found
+    changes
 }
 
 /// Returns the classified subscripts of an assignment's left side, or `None` if a subscript cannot be classified.
@@ -232,8 +239,8 @@ fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
     left.problem.is_none().then(|| left.subscripts.iter().map(coordinate).collect::<Option<_>>())?
 }
 
-fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<String>> {
-    written.iter().map(|one| notation::compact(input.scopes.tree, one.span)).collect()
+fn texts_of(input: CheckInput<'_>, subscripts: &[WrittenSubscript]) -> Option<Vec<String>> {
+    subscripts.iter().map(|subscript| notation::compact(input.scopes.tree, subscript.span)).collect()
 }
 
 /// Returns the texts of the array sections in an assignment that correspond to the section `axis` of the left side. The
@@ -250,68 +257,81 @@ fn sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis: Axis, r
         return Vec::new();
     }
     let left = &checked.computation.left;
-    let on_left = left.written.iter().flat_map(|one| one.subscripts.iter().zip(left.subscripts.iter().copied()));
+    let on_left = left.written.iter().flat_map(|target| target.subscripts.iter().zip(left.subscripts.iter().copied()));
     let reads = checked.all_reads().filter(|read| read.statement == checked.computation.statement && read.ordinal == 0);
     let on_right = reads.flat_map(|read| read.subscripts.iter().zip(read.coordinates.iter().map(Coordinate::axis)));
-    let others = on_left.chain(on_right).filter(|(one, of)| *of == Some(axis) && !reference.encloses(one.span));
-    others.filter_map(|(one, _)| notation::compact(input.scopes.tree, one.span)).collect()
+    let other_sections = on_left
+        .chain(on_right)
+        .filter(|(subscript, subscript_axis)| *subscript_axis == Some(axis) && !reference.encloses(subscript.span));
+    other_sections.filter_map(|(subscript, _)| notation::compact(input.scopes.tree, subscript.span)).collect()
 }
 
 /// Generates every candidate repair that changes one subscript of a reference or swaps two subscripts. `sections`
 /// returns the array sections that a changed section must conform with.
 fn subscripts(
     input: CheckInput<'_>,
-    written: &[WrittenSubscript],
+    written_subscripts: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
     variables: &[Axis],
     sections: &dyn Fn(Axis) -> Vec<String>,
 ) -> Vec<NewSubscript> {
-    let mut found = Vec::new();
+    let mut candidates = Vec::new();
     for (dimension, coordinate) in coordinates.iter().enumerate() {
-        let mut add = |slip, coordinate, text| {
+        let mut add = |mistake, coordinate, text| {
             let mut texts = texts.to_vec();
             texts[dimension] = text;
-            found.push(NewSubscript { slip, edit: CoordinateEdit::Set(vec![(dimension, coordinate)]), texts });
+            candidates.push(NewSubscript {
+                slip: mistake,
+                edit: CoordinateEdit::Set(vec![(dimension, coordinate)]),
+                texts,
+            });
         };
-        let WrittenSubscript { span, constant, form, .. } = written[dimension];
+        let WrittenSubscript { span, constant, form, .. } = written_subscripts[dimension];
         let is_direct = form == WrittenForm::Direct;
         match coordinate {
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
                 let Some(triplet) = SectionText::parse(&texts[dimension]) else { continue };
-                let others = sections(*axis);
-                for (by, offset) in distances().filter_map(|by| Some((by, offset.checked_add(by)?))) {
-                    for text in triplet.moved(by, &others) {
-                        add(slip_of(by), Coordinate::Relative(*axis, offset), text);
+                let other_sections = sections(*axis);
+                for (shift, offset) in distances().filter_map(|shift| Some((shift, offset.checked_add(shift)?))) {
+                    for text in triplet.moved(shift, &other_sections) {
+                        add(slip_of(shift), Coordinate::Relative(*axis, offset), text);
                     }
                 }
             }
             Coordinate::Relative(axis, offset) if is_direct => {
-                let sign = constant.checked_neg().and_then(|other| other.checked_sub(constant)).filter(|&by| by != 0);
-                let changes =
-                    sign.map(|by| (Slip::Sign, by)).into_iter().chain(distances().map(|by| (slip_of(by), by)));
-                for (slip, by) in changes {
-                    if let (Some(offset), Some(constant)) = (offset.checked_add(by), constant.checked_add(by)) {
+                let sign = constant
+                    .checked_neg()
+                    .and_then(|negation| negation.checked_sub(constant))
+                    .filter(|&shift| shift != 0);
+                let changes = sign
+                    .map(|shift| (Slip::Sign, shift))
+                    .into_iter()
+                    .chain(distances().map(|shift| (slip_of(shift), shift)));
+                for (mistake, shift) in changes {
+                    if let (Some(offset), Some(constant)) = (offset.checked_add(shift), constant.checked_add(shift)) {
                         let text = notation::over_axis(input, *axis, Some(span), constant);
-                        add(slip, Coordinate::Relative(*axis, offset), text);
+                        add(mistake, Coordinate::Relative(*axis, offset), text);
                     }
                 }
-                for other in variables.iter().filter(|other| *other != axis) {
-                    let text = notation::over_axis(input, *other, None, constant);
-                    add(Slip::Variable, Coordinate::Relative(*other, *offset), text);
+                for new_axis in variables.iter().filter(|candidate| *candidate != axis) {
+                    let text = notation::over_axis(input, *new_axis, None, constant);
+                    add(Slip::Variable, Coordinate::Relative(*new_axis, *offset), text);
                 }
             }
-            Coordinate::Absolute(AbsoluteIndex { place, form }) if place.is_some() || is_direct => {
-                if let Some(DecodedIndex::Fixed(value)) = place.map(DecodedIndex::decode)
-                    && written[dimension].based.is_none()
+            Coordinate::Absolute(AbsoluteIndex { place: code, form }) if code.is_some() || is_direct => {
+                if let Some(DecodedIndex::Fixed(value)) = code.map(DecodedIndex::decode)
+                    && written_subscripts[dimension].based.is_none()
                 {
-                    for value in distances().filter_map(|by| value.checked_add(by)) {
+                    for value in distances().filter_map(|shift| value.checked_add(shift)) {
                         add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
                     }
                 }
                 // `k+1`, with the variable of a finished loop, may be meant to be `i+1`.
-                let kept = (is_direct && form.as_constant().is_none()).then_some(constant);
-                for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, kept.unwrap_or(0))]) {
+                let retained_constant = (is_direct && form.as_constant().is_none()).then_some(constant);
+                for (axis, offset) in
+                    variables.iter().flat_map(|axis| [(axis, 0), (axis, retained_constant.unwrap_or(0))])
+                {
                     let text = notation::over_axis(input, *axis, None, offset);
                     add(Slip::Variable, Coordinate::Relative(*axis, offset), text);
                 }
@@ -319,69 +339,89 @@ fn subscripts(
             Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
         }
     }
-    found.extend(swaps(input, written, coordinates, texts));
-    found
+    candidates.extend(swaps(input, written_subscripts, coordinates, texts));
+    candidates
 }
 
 pub(super) fn distances() -> impl Iterator<Item = i64> {
-    (1..=FARTHEST).flat_map(|by| [-by, by])
+    (1..=FARTHEST).flat_map(|distance| [-distance, distance])
 }
 
-pub(super) fn slip_of(by: i64) -> Slip {
-    if by.abs() == 1 { Slip::OffByOne } else { Slip::Constant }
+pub(super) fn slip_of(shift: i64) -> Slip {
+    if shift.abs() == 1 { Slip::OffByOne } else { Slip::Constant }
 }
 
 /// Generates the candidate repairs that swap two subscripts of a reference, or swap only their constant terms.
 fn swaps(
     input: CheckInput<'_>,
-    written: &[WrittenSubscript],
+    written_subscripts: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
 ) -> Vec<NewSubscript> {
-    let mut found = Vec::new();
-    for one in 0..coordinates.len() {
-        for other in 0..one {
+    let mut candidates = Vec::new();
+    for first_dimension in 0..coordinates.len() {
+        for second_dimension in 0..first_dimension {
             let mut swapped = texts.to_vec();
-            swapped.swap(one, other);
-            found.extend(exchange(written, texts, other, one).map(|edit| NewSubscript {
-                slip: Slip::Swap,
-                edit,
-                texts: swapped,
-            }));
-            let (Coordinate::Relative(first, at_first), Coordinate::Relative(second, at_second)) =
-                (&coordinates[one], &coordinates[other])
+            swapped.swap(first_dimension, second_dimension);
+            candidates.extend(
+                exchange(written_subscripts, texts, second_dimension, first_dimension).map(|edit| NewSubscript {
+                    slip: Slip::Swap,
+                    edit,
+                    texts: swapped,
+                }),
+            );
+            let (Coordinate::Relative(first, first_offset), Coordinate::Relative(second, second_offset)) =
+                (&coordinates[first_dimension], &coordinates[second_dimension])
             else {
                 continue;
             };
-            let (here, there) = (written[one].constant, written[other].constant);
-            let are_direct = [one, other].iter().all(|&at| written[at].form == WrittenForm::Direct);
-            let by = there.checked_sub(here);
-            let moved = by.and_then(|by| Some((at_first.checked_add(by)?, at_second.checked_sub(by)?)));
-            let Some((at_first, at_second)) = moved.filter(|_| here != there && are_direct) else { continue };
+            let (first_constant, second_constant) =
+                (written_subscripts[first_dimension].constant, written_subscripts[second_dimension].constant);
+            let are_direct = [first_dimension, second_dimension]
+                .iter()
+                .all(|&dimension| written_subscripts[dimension].form == WrittenForm::Direct);
+            let shift = second_constant.checked_sub(first_constant);
+            let new_offsets =
+                shift.and_then(|shift| Some((first_offset.checked_add(shift)?, second_offset.checked_sub(shift)?)));
+            let Some((first_offset, second_offset)) =
+                new_offsets.filter(|_| first_constant != second_constant && are_direct)
+            else {
+                continue;
+            };
             let mut swapped = texts.to_vec();
-            swapped[one] = notation::over_axis(input, *first, Some(written[one].span), there);
-            swapped[other] = notation::over_axis(input, *second, Some(written[other].span), here);
-            let places =
-                vec![(one, Coordinate::Relative(*first, at_first)), (other, Coordinate::Relative(*second, at_second))];
-            found.push(NewSubscript { slip: Slip::Swap, edit: CoordinateEdit::Set(places), texts: swapped });
+            swapped[first_dimension] =
+                notation::over_axis(input, *first, Some(written_subscripts[first_dimension].span), second_constant);
+            swapped[second_dimension] =
+                notation::over_axis(input, *second, Some(written_subscripts[second_dimension].span), first_constant);
+            let new_coordinates = vec![
+                (first_dimension, Coordinate::Relative(*first, first_offset)),
+                (second_dimension, Coordinate::Relative(*second, second_offset)),
+            ];
+            candidates.push(NewSubscript {
+                slip: Slip::Swap,
+                edit: CoordinateEdit::Set(new_coordinates),
+                texts: swapped,
+            });
         }
     }
-    found
+    candidates
 }
 
 /// Returns how a read's coordinates change when two subscripts are swapped. Returns `None` if the swap reorders two
 /// different array sections, because sections are matched with the sections of the left side by their order.
-fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
-    let is_section = |at: usize| written[at].form == WrittenForm::Several;
-    let mut from: Vec<usize> = (0..written.len()).collect();
+fn exchange(subscripts: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
+    let is_section = |dimension: usize| subscripts[dimension].form == WrittenForm::Several;
+    let mut from: Vec<usize> = (0..subscripts.len()).collect();
     from.swap(first, last);
     // The n-th section keeps the coordinate of the n-th section.
-    let sections = (0..written.len()).filter(|&at| is_section(at));
-    for (moved, kept) in from.iter_mut().filter(|at| is_section(**at)).zip(sections) {
-        if texts[*moved] != texts[kept] {
+    let sections = (0..subscripts.len()).filter(|&dimension| is_section(dimension));
+    for (source_dimension, section_dimension) in
+        from.iter_mut().filter(|dimension| is_section(**dimension)).zip(sections)
+    {
+        if texts[*source_dimension] != texts[section_dimension] {
             return None;
         }
-        *moved = kept;
+        *source_dimension = section_dimension;
     }
     Some(CoordinateEdit::Permute(from))
 }
@@ -391,8 +431,8 @@ fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: 
 fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[String], after: &[String]) -> bool {
     let shape = array.and_then(|array| input.scopes.resolved.symbol(array.symbol).shape.as_ref());
     let omitted = |texts: &[String]| -> Vec<Option<i64>> {
-        let all = texts.iter().zip(shape.iter().flat_map(|shape| &shape.bounds));
-        all.filter(|(text, _)| text.starts_with(':')).map(|(_, bounds)| bounds.lower).collect()
+        let dimensions = texts.iter().zip(shape.iter().flat_map(|shape| &shape.bounds));
+        dimensions.filter(|(text, _)| text.starts_with(':')).map(|(_, bounds)| bounds.lower).collect()
     };
     omitted(before) != omitted(after)
 }
@@ -406,15 +446,15 @@ pub(super) fn renamed(
     to: ArrayId,
     span: Span,
 ) -> Option<Change> {
-    let (moved, kept): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
+    let (moved_reads, remaining_reads): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
         checked.reads(from).iter().cloned().partition(|read| read.span == span);
-    if checked.is_open(from) || moved.iter().any(|read| read.ordinal != 0) {
+    if checked.is_open(from) || moved_reads.iter().any(|read| read.ordinal != 0) {
         return None;
     }
     let mut reads = checked.reads(to).to_vec();
-    reads.extend(moved);
+    reads.extend(moved_reads);
     let replacement = with_name(input, span, checked.spelling(from), checked.spelling(to))?;
-    let changed = ChangedComputation { left: None, reads: [(from, kept), (to, reads)].into() };
+    let changed = ChangedComputation { left: None, reads: [(from, remaining_reads), (to, reads)].into() };
     Some(Change {
         slip: Slip::Name,
         site: ChangeSite::Reference(from),

@@ -30,9 +30,14 @@ impl Confirmed {
         let mut confirmed = Confirmed::default();
         for checked in conforming {
             let is_exact = |&group: &usize| {
-                checked.groups[group].claims.iter().any(|one| one.specification.approximation == Approximation::Exact)
+                checked.groups[group]
+                    .claims
+                    .iter()
+                    .any(|claim| claim.specification.approximation == Approximation::Exact)
             };
-            for read in (0..checked.groups.len()).filter(is_exact).flat_map(|at| checked.reads(checked.array_of(at))) {
+            for read in
+                (0..checked.groups.len()).filter(is_exact).flat_map(|group| checked.reads(checked.array_of(group)))
+            {
                 confirmed.references.insert(read.span);
                 confirmed.indices.extend(scalars(input, read).map(|name| (checked.computation.unit, name)));
             }

@@ -26,7 +26,9 @@ impl<'s> Conventions<'s> {
                 computation.arrays.iter().flatten().flat_map(|access| {
                     access.classified.iter().map(|read| (&access.array, read.span, &read.subscripts))
                 });
-            for (array, span, subscripts) in reads.chain(left.map(|(array, one)| (array, one.span, &one.subscripts))) {
+            for (array, span, subscripts) in
+                reads.chain(left.map(|(array, target)| (array, target.span, &target.subscripts)))
+            {
                 for (dimension, subscript) in subscripts.iter().enumerate() {
                     let name = first_name(input.scopes.tree.source.texts.bytes(subscript.span));
                     conventions.0.entry((array, dimension, name)).or_default().insert(span);
@@ -53,12 +55,12 @@ impl<'s> Conventions<'s> {
     /// its first name in that dimension, and counts again if an earlier subscript has the same first name.
     fn deviant(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
         let names: Vec<Vec<u8>> = subscripts.iter().map(|text| first_name(text.as_bytes())).collect();
-        let of_subscript = |(dimension, name): (usize, &Vec<u8>)| {
-            let mut alike = self.0.get(&(array, dimension, name.clone())).into_iter().flatten();
-            let is_alone = alike.all(|span| *span == reference);
+        let deviation_count = |(dimension, name): (usize, &Vec<u8>)| {
+            let mut similar_references = self.0.get(&(array, dimension, name.clone())).into_iter().flatten();
+            let is_alone = similar_references.all(|span| *span == reference);
             usize::from(is_alone) + usize::from(!name.is_empty() && names[..dimension].contains(name))
         };
-        names.iter().enumerate().map(of_subscript).sum()
+        names.iter().enumerate().map(deviation_count).sum()
     }
 }
 

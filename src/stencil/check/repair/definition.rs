@@ -44,7 +44,7 @@ fn scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Opt
 fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[ArrayId], name: &str) -> Vec<Change> {
     let Some(span) = definition(input, checked, name) else { return Vec::new() };
     let Some(text) = notation::compact(input.scopes.tree, span) else { return Vec::new() };
-    let moved = |by: i64| {
+    let shifted_change = |shift: i64| {
         let mut changed = ChangedComputation::default();
         for &array in arrays {
             let mut reads = checked.reads(array).to_vec();
@@ -54,7 +54,7 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
                     if scalar(input, read, dimension).as_deref() == Some(name)
                         && let Coordinate::Relative(_, offset) = &mut read.coordinates[dimension]
                     {
-                        *offset = offset.checked_add(by)?;
+                        *offset = offset.checked_add(shift)?;
                         moves = true;
                     }
                 }
@@ -63,9 +63,9 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
                 changed.reads.insert(array, reads);
             }
         }
-        let replacement = moved_bound(&text, by);
+        let replacement = moved_bound(&text, shift);
         Some(Change {
-            slip: if split_number(&text).1.checked_mul(-2) == Some(by) { Slip::Sign } else { slip_of(by) },
+            slip: if split_number(&text).1.checked_mul(-2) == Some(shift) { Slip::Sign } else { slip_of(shift) },
             site: ChangeSite::Definition,
             span,
             replacement,
@@ -73,7 +73,7 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
             changed,
         })
     };
-    distances().filter_map(moved).collect()
+    distances().filter_map(shifted_change).collect()
 }
 
 /// Returns the right side of the only assignment to a scalar in the unit of a computation, or `None` if there are
@@ -81,11 +81,11 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
 fn definition(input: CheckInput<'_>, checked: &CheckedStatement<'_>, name: &str) -> Option<Span> {
     let tree = input.scopes.tree;
     let name = tree.names.get(name)?;
-    let mut found = tree.statements.iter_enumerated().filter_map(|(id, statement)| {
+    let mut value_spans = tree.statements.iter_enumerated().filter_map(|(id, statement)| {
         let (target, value, _) = assignment_of(&statement.kind)?;
-        let is_meant = target.as_name()?.name == name && tree.unit_of[id] == Some(checked.computation.unit);
-        is_meant.then_some(value.span)
+        let is_definition = target.as_name()?.name == name && tree.unit_of[id] == Some(checked.computation.unit);
+        is_definition.then_some(value.span)
     });
-    let first = found.next()?;
-    found.next().is_none().then_some(first)
+    let first = value_spans.next()?;
+    value_spans.next().is_none().then_some(first)
 }

@@ -73,8 +73,8 @@ impl<'j, 's> Repairs<'j, 's> {
             changes(input, checked, confirmed)
         };
         for change in possible {
-            let is_new = |(_, other): &(Likelihood, Change)| {
-                (other.span, &other.replacement) != (change.span, &change.replacement)
+            let is_new = |(_, candidate): &(Likelihood, Change)| {
+                (candidate.span, &candidate.replacement) != (change.span, &change.replacement)
             };
             if conforms(input, checked, &change.changed) && candidates.iter().all(is_new) {
                 let (deviation, disorder) =
@@ -95,12 +95,12 @@ impl<'j, 's> Repairs<'j, 's> {
     /// a(i)` than `b(i+1) = a(i+1)`.
     pub(super) fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
-        let most = self.candidates.iter().map(|(_, change)| count(change)).max();
-        let all = self.candidates.iter().filter(|(_, change)| Some(count(change)) == most);
-        let mut candidates = most_likely(all.clone());
+        let max_count = self.candidates.iter().map(|(_, change)| count(change)).max();
+        let top_candidates = self.candidates.iter().filter(|(_, change)| Some(count(change)) == max_count);
+        let mut candidates = most_likely(top_candidates.clone());
         // One finding is not enough evidence to blame only the left side.
         if self.findings().count() == 1 && candidates.iter().all(|(_, change)| change.site == ChangeSite::LeftSide) {
-            candidates.extend(most_likely(all.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
+            candidates.extend(most_likely(top_candidates.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
         }
         candidates.sort_by_key(|(_, change)| (change.growth(), change.site, change.span));
         if candidates.len() > MAX_HINTS {
@@ -117,10 +117,12 @@ impl<'j, 's> Repairs<'j, 's> {
     /// the same amount.
     pub(super) fn is_unrivalled(&self, change: &Change, cleared: &ClearedStatements) -> bool {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone()));
-        let is_rival = |other: &Change| {
-            !std::ptr::eq(other, change) && other.site != ChangeSite::LeftSide && count(other) >= count(change)
+        let is_rival = |candidate: &Change| {
+            !std::ptr::eq(candidate, change)
+                && candidate.site != ChangeSite::LeftSide
+                && count(candidate) >= count(change)
         };
-        !self.candidates.iter().any(|(_, other)| is_rival(other)) && !repeats_one_of_several(change)
+        !self.candidates.iter().any(|(_, candidate)| is_rival(candidate)) && !repeats_one_of_several(change)
     }
 }
 
@@ -128,39 +130,45 @@ impl<'j, 's> Repairs<'j, 's> {
 /// different reads. Copying any of the other reads would then be equally plausible.
 fn repeats_one_of_several(change: &Change) -> bool {
     change.changed.reads.values().any(|reads| {
-        let (changed, others): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
-        let others: BTreeSet<_> = others.iter().map(|read| &read.coordinates).collect();
-        others.len() > 1 && changed.iter().any(|read| others.contains(&read.coordinates))
+        let (changed, other_reads): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
+        let other_coordinates: BTreeSet<_> = other_reads.iter().map(|read| &read.coordinates).collect();
+        other_coordinates.len() > 1 && changed.iter().any(|read| other_coordinates.contains(&read.coordinates))
     })
 }
 
 /// Returns the changes that tie for the highest likelihood.
-fn most_likely<'c>(all: impl Iterator<Item = &'c (Likelihood, Change)> + Clone) -> Vec<&'c (Likelihood, Change)> {
-    let Some(best) = all.clone().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
+fn most_likely<'c>(
+    candidates: impl Iterator<Item = &'c (Likelihood, Change)> + Clone,
+) -> Vec<&'c (Likelihood, Change)> {
+    let Some(best) = candidates.clone().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
     // One pair of reads in a different order is not enough evidence.
-    let is_as_likely = |one: &Likelihood| {
-        (one.deviation, one.slip) == (best.deviation, best.slip) && one.disorder.0 <= best.disorder.0 + 1
+    let is_as_likely = |likelihood: &Likelihood| {
+        (likelihood.deviation, likelihood.slip) == (best.deviation, best.slip)
+            && likelihood.disorder.0 <= best.disorder.0 + 1
     };
-    all.filter(|(one, _)| is_as_likely(one)).collect()
+    candidates.filter(|(likelihood, _)| is_as_likely(likelihood)).collect()
 }
 
 /// Attaches the candidate repairs in `hints` to the finding that they would remove.
 pub(super) fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
-    let mut ways: Vec<String> = Vec::new();
+    let mut alternatives: Vec<String> = Vec::new();
     for change in hints {
         let location = Location::from_span(&input.scopes.tree.source.texts, change.span);
-        let is_here = location.start.line == finding.location.start.line && location.path == finding.location.path;
-        let place = if is_here { String::new() } else { format!(" in line {}", location.start.line) };
-        let Some(now) = notation::compact(input.scopes.tree, change.span) else { continue };
-        let way = format!("'{now}'{place} is changed to '{}'", change.replacement);
+        let is_on_same_line =
+            location.start.line == finding.location.start.line && location.path == finding.location.path;
+        let line_clause = if is_on_same_line { String::new() } else { format!(" in line {}", location.start.line) };
+        let Some(current_text) = notation::compact(input.scopes.tree, change.span) else { continue };
+        let alternative = format!("'{current_text}'{line_clause} is changed to '{}'", change.replacement);
         // Either of two identical references may be the wrong one.
-        if !ways.contains(&way) {
-            ways.push(way);
+        if !alternatives.contains(&alternative) {
+            alternatives.push(alternative);
         }
         finding.suggestions.push(Suggestion { location, replacement: change.replacement.clone() });
     }
-    if !ways.is_empty() {
-        finding.notes.push(Note::Remark(format!("The code matches the specification if {}", ways.join(", or "))));
+    if !alternatives.is_empty() {
+        finding
+            .notes
+            .push(Note::Remark(format!("The code matches the specification if {}", alternatives.join(", or "))));
     }
 }
 
@@ -177,33 +185,33 @@ struct Likelihood {
 fn changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
     let failing = checked.failing();
     let spans = |array: ArrayId| checked.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
-    let mut found = Vec::new();
+    let mut candidates = Vec::new();
     if let [array] = failing.as_slice() {
         for span in world::suspects(input, checked, *array) {
-            found.extend(change::of_reference(input, checked, *array, span));
+            candidates.extend(change::of_reference(input, checked, *array, span));
         }
     }
     let read = (0..checked.computation.arrays.len()).map(ArrayId::Read);
-    let all: Vec<ArrayId> =
+    let arrays: Vec<ArrayId> =
         read.chain(failing.iter().copied().filter(|array| matches!(array, ArrayId::Missing(_)))).collect();
-    for &from in &all {
-        for &to in all.iter().filter(|to| **to != from) {
+    for &from in &arrays {
+        for &to in arrays.iter().filter(|to| **to != from) {
             if failing.iter().all(|array| [from, to].contains(array)) {
-                found
+                candidates
                     .extend(spans(from).into_iter().filter_map(|span| change::renamed(input, checked, from, to, span)));
             }
         }
     }
     // Specifications often do not determine the variable of a subscript.
     let is_open = |change: &Change| matches!(change.slip, Slip::Variable | Slip::Swap);
-    found.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
+    candidates.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
     let is_confirmed = |name: &str| confirmed.indices.contains(&(checked.computation.unit, name.to_owned()));
-    found.extend(definition::changes(input, checked, &all, is_confirmed));
+    candidates.extend(definition::changes(input, checked, &arrays, is_confirmed));
     // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
     let is_tried =
         |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed.references.contains(&read.span);
     if !matches!(failing.as_slice(), [array] if !checked.reads(*array).iter().all(is_tried)) {
-        found.extend(change::of_left_side(input, checked));
+        candidates.extend(change::of_left_side(input, checked));
     }
-    found
+    candidates
 }

@@ -22,18 +22,19 @@ pub(super) fn disorder(checked: &CheckedStatement<'_>, change: &Change) -> Disor
     }
     let before = checked.reads(array);
     let is_twin = |read: &ClassifiedRead| {
-        let is_same = |own: &ClassifiedRead| own.span == change.span && own.coordinates == read.coordinates;
-        read.span != change.span && before.iter().any(is_same)
+        let has_same_coordinates =
+            |candidate: &ClassifiedRead| candidate.span == change.span && candidate.coordinates == read.coordinates;
+        read.span != change.span && before.iter().any(has_same_coordinates)
     };
     if !before.iter().any(is_twin) {
         return Disorder::default();
     }
     let (upwards, downwards) = count_directions(after);
     let (mut up_in_others, mut down_in_others) = (0, 0);
-    for other in others(checked, array) {
-        let (up, down) = count_directions(checked.reads(other));
-        up_in_others += up;
-        down_in_others += down;
+    for other_array in others(checked, array) {
+        let (ascending_count, descending_count) = count_directions(checked.reads(other_array));
+        up_in_others += ascending_count;
+        down_in_others += descending_count;
     }
     let is_downwards = downwards > upwards;
     (upwards.min(downwards), is_downwards != (down_in_others > up_in_others))
@@ -41,20 +42,25 @@ pub(super) fn disorder(checked: &CheckedStatement<'_>, change: &Change) -> Disor
 
 /// Returns the arrays of a computation other than `array`.
 fn others<'j>(checked: &'j CheckedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
-    (0..checked.computation.arrays.len()).map(ArrayId::Read).filter(move |other| *other != array)
+    (0..checked.computation.arrays.len()).map(ArrayId::Read).filter(move |candidate| *candidate != array)
 }
 
 /// Counts how often a subscript of the reference at `span` uses a different loop variable from the corresponding
 /// subscript of the left side or of another reference.
 fn unusual_axes(checked: &CheckedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
     let Some(changed) = after.iter().find(|read| read.span == span) else { return 0 };
-    let own = axes_of(changed);
-    let differing = |other: &[Option<Axis>]| {
-        own.iter().zip(other).filter(|(one, other)| one.is_some() && other.is_some() && one != other).count()
+    let changed_axes = axes_of(changed);
+    let count_differences = |other_axes: &[Option<Axis>]| {
+        changed_axes
+            .iter()
+            .zip(other_axes)
+            .filter(|(left, right)| left.is_some() && right.is_some() && left != right)
+            .count()
     };
-    let other_reads = others(checked, array).flat_map(|other| checked.reads(other));
-    let of_reads = other_reads.chain(after.iter().filter(|read| read.span != span));
-    of_reads.map(|read| differing(&axes_of(read))).sum::<usize>() + differing(&checked.computation.left.subscripts)
+    let other_reads = others(checked, array).flat_map(|other_array| checked.reads(other_array));
+    let compared_reads = other_reads.chain(after.iter().filter(|read| read.span != span));
+    compared_reads.map(|read| count_differences(&axes_of(read))).sum::<usize>()
+        + count_differences(&checked.computation.left.subscripts)
 }
 
 fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {
@@ -67,11 +73,12 @@ fn count_directions(reads: &[ClassifiedRead]) -> (usize, usize) {
     let mut in_order: Vec<&ClassifiedRead> = reads.iter().collect();
     in_order.sort_by_key(|read| read.span);
     let (mut upwards, mut downwards) = (0, 0);
-    for (at, first) in in_order.iter().enumerate() {
-        for second in &in_order[at + 1..] {
-            let mut differing = first.coordinates.iter().zip(&second.coordinates).filter(|(one, other)| one != other);
-            if let (Some((one, other)), None) = (differing.next(), differing.next()) {
-                *(if one < other { &mut upwards } else { &mut downwards }) += 1;
+    for (index, first) in in_order.iter().enumerate() {
+        for second in &in_order[index + 1..] {
+            let mut differences =
+                first.coordinates.iter().zip(&second.coordinates).filter(|(left, right)| left != right);
+            if let (Some((left, right)), None) = (differences.next(), differences.next()) {
+                *(if left < right { &mut upwards } else { &mut downwards }) += 1;
             }
         }
     }

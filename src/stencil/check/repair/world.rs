@@ -63,7 +63,7 @@ impl<'s> CheckedStatement<'s> {
     pub(crate) fn reads(&self, array: ArrayId) -> &'s [ClassifiedRead] {
         match array {
             ArrayId::Missing(_) => &[],
-            ArrayId::Read(at) => match &self.computation.arrays[at] {
+            ArrayId::Read(index) => match &self.computation.arrays[index] {
                 Ok(access) => &access.classified,
                 Err(undescribed) if undescribed.classified.is_empty() => undescribed.open_reads(),
                 Err(undescribed) => &undescribed.classified,
@@ -73,20 +73,24 @@ impl<'s> CheckedStatement<'s> {
 
     /// Returns the reads of all arrays.
     pub(crate) fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
-        (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
+        (0..self.computation.arrays.len()).flat_map(|index| self.reads(ArrayId::Read(index)))
     }
 
     /// Returns whether only a partial description of an array's reads is available, in which the subscripts that cannot
     /// be classified are left unconstrained.
     pub(crate) fn is_open(&self, array: ArrayId) -> bool {
-        let ArrayId::Read(at) = array else { return false };
-        self.computation.arrays[at].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
+        let ArrayId::Read(index) = array else { return false };
+        self.computation.arrays[index].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
     }
 
     /// Returns the key that identifies an array, or `None` if the computation does not read the array.
     pub(crate) fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
-        let ArrayId::Read(at) = array else { return None };
-        Some(self.computation.arrays[at].as_ref().map_or_else(|undescribed| &undescribed.array, |access| &access.array))
+        let ArrayId::Read(index) = array else { return None };
+        Some(
+            self.computation.arrays[index]
+                .as_ref()
+                .map_or_else(|undescribed| &undescribed.array, |access| &access.array),
+        )
     }
 
     /// Returns the loop variables that a repaired subscript in `statement` may use. They are the variables of the loops
@@ -96,18 +100,21 @@ impl<'s> CheckedStatement<'s> {
         if statement > self.computation.statement {
             return Vec::new();
         }
-        let own = self.all_reads().filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
-        let around = self.computation.loops.iter().filter(|(_, statements)| statements.contains(&statement));
-        let all: BTreeSet<Axis> =
-            own.filter_map(Coordinate::axis).chain(around.map(|&(symbol, _)| Axis::Variable(symbol))).collect();
-        all.into_iter().filter(|axis| matches!(axis, Axis::Variable(_))).collect()
+        let coordinates =
+            self.all_reads().filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
+        let enclosing_loops = self.computation.loops.iter().filter(|(_, statements)| statements.contains(&statement));
+        let axes: BTreeSet<Axis> = coordinates
+            .filter_map(Coordinate::axis)
+            .chain(enclosing_loops.map(|&(symbol, _)| Axis::Variable(symbol)))
+            .collect();
+        axes.into_iter().filter(|axis| matches!(axis, Axis::Variable(_))).collect()
     }
 
     /// Returns the name of an array as the source spells it.
     pub(crate) fn spelling(&self, array: ArrayId) -> &str {
         match array {
             ArrayId::Missing(group) => self.groups[group].name,
-            ArrayId::Read(at) => match &self.computation.arrays[at] {
+            ArrayId::Read(index) => match &self.computation.arrays[index] {
                 Ok(access) => &access.spelling,
                 Err(undescribed) => &undescribed.spelling,
             },
@@ -147,7 +154,9 @@ pub(super) fn conforms(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ch
 }
 
 fn has_any_index(read: &ClassifiedRead) -> bool {
-    read.coordinates.iter().any(|one| matches!(one, Coordinate::Absolute(AbsoluteIndex { place: None, .. })))
+    read.coordinates
+        .iter()
+        .any(|coordinate| matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { place: None, .. })))
 }
 
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
@@ -170,19 +179,20 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
     }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
     for attached in claims {
-        let said = &attached.specification;
-        if said.approximation != Approximation::AtLeast
+        let specification = &attached.specification;
+        if specification.approximation != Approximation::AtLeast
             && let Ok(meaning) = claim::meaning(input, attached, relation.usual.len(), &relation.usual)
         {
-            let outside = ComparedSets::new(&relation.reads, &meaning.union).outside();
-            let guilty: BTreeSet<Span> = outside.into_iter().map(|at| relation.reads[at].span).collect();
-            match guilty.len() {
+            let outside_indices = ComparedSets::new(&relation.reads, &meaning.union).outside();
+            let offending_spans: BTreeSet<Span> =
+                outside_indices.into_iter().map(|index| relation.reads[index].span).collect();
+            match offending_spans.len() {
                 0 => {}
-                1 => must_be_among(&guilty),
+                1 => must_be_among(&offending_spans),
                 _ => return BTreeSet::new(),
             }
         }
-        if said.read_once {
+        if specification.read_once {
             for spans in sets::repeated(reads) {
                 if spans.len() > 2 {
                     return BTreeSet::new();
@@ -215,8 +225,8 @@ fn holds(input: CheckInput<'_>, left: &LeftSide, claims: &[&Attached], reads: &[
     claims.iter().all(|attached| {
         let meaning = claim::meaning(input, attached, rank, &relation.usual);
         meaning.is_ok_and(|meaning| {
-            let reading = ArrayReads::from(&relation);
-            violation(reading, &attached.specification, &meaning.union, &mut Native::default()).is_none()
+            let array_reads = ArrayReads::from(&relation);
+            violation(array_reads, &attached.specification, &meaning.union, &mut Native::default()).is_none()
         })
     })
 }

@@ -52,7 +52,7 @@ impl<'t> Grids<'t> {
             Some(&component.shape)
         });
         let shapes = symbol.shape.iter().chain(components.flatten());
-        let mut bounds = shapes.flat_map(|shape| (0..usize::from(shape.rank)).map(|at| shape.bounds.get(at)));
+        let mut bounds = shapes.flat_map(|shape| (0..usize::from(shape.rank)).map(|index| shape.bounds.get(index)));
         let ends = bounds.nth(dimension).flatten().and_then(|bounds| bounds.lower.zip(bounds.upper));
         ends.is_some_and(|(lower, upper)| (1..MAX_COMPONENTS).contains(&upper.abs_diff(lower)))
     }
@@ -67,12 +67,12 @@ impl<'t> Grids<'t> {
         let Some(target) = &left.array else { return rows };
         for (array, read) in reads {
             for dimension in 0..read.coordinates.len() {
-                if let Some((at, _)) = origin_on_left(left, read, dimension)
-                    && !self.is_small(target, at)
+                if let Some((left_dimension, _)) = origin_on_left(left, read, dimension)
+                    && !self.is_small(target, left_dimension)
                     && !self.is_small(array, dimension)
-                    && (self.has_offsets(target, at) || self.has_offsets(array, dimension))
+                    && (self.has_offsets(target, left_dimension) || self.has_offsets(array, dimension))
                 {
-                    rows.insert(at);
+                    rows.insert(left_dimension);
                 }
             }
         }
@@ -92,15 +92,15 @@ impl<'t> Grids<'t> {
         if index.kind != BaseKind::Row {
             return true;
         }
-        let Some((at, offset)) = origin_on_left(left, read, dimension) else {
+        let Some((left_dimension, offset)) = origin_on_left(left, read, dimension) else {
             return false;
         };
         // A coefficient may never have an offset. But the number in `d(1,j) = weight(2)*f(2,j)` is not a row.
         let (rank, left_rank) = (read.coordinates.len(), left.subscripts.len());
         let is_like_left =
-            index.name.is_some() || (at, rank) == (dimension, left_rank) || offset == 0 && rank < left_rank;
-        let is_transposed = index.name.is_none() && rank == left_rank && at != dimension;
-        rows.contains(&at)
+            index.name.is_some() || (left_dimension, rank) == (dimension, left_rank) || offset == 0 && rank < left_rank;
+        let is_transposed = index.name.is_none() && rank == left_rank && left_dimension != dimension;
+        rows.contains(&left_dimension)
             && !is_transposed
             && !self.is_small(array, dimension)
             && (is_like_left || self.has_offsets(array, dimension))
@@ -126,7 +126,9 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
         walk_references(&tree.names, &statement.kind, &mut |reference, _| {
             let Some(last) = reference.parts.last() else { return };
             let items = reference.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
-            dimensions.extend(items.zip(0..).filter(|(item, _)| has_offset(item)).map(|(_, at)| (last.name.name, at)));
+            dimensions.extend(
+                items.zip(0..).filter(|(item, _)| has_offset(item)).map(|(_, dimension)| (last.name.name, dimension)),
+            );
         });
     }
     dimensions
@@ -146,12 +148,12 @@ pub(crate) fn may_have_offset(tree: &Tree, statement: StatementId) -> bool {
         let items = reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
         items.filter_map(Argument::expression).any(|index| Shifted::new(index).base.is_none())
     };
-    let (assigns_row, mut found) = (has_number(target), false);
+    let (assigns_row, mut has_offset) = (has_number(target), false);
     walk_expressions(&tree.names, kind, &mut |part| {
         let reads_row = || matches!(&part.kind, ExpressionKind::Reference(read) if has_number(read));
-        found = found || is_shifted(part) || assigns_row && reads_row();
+        has_offset = has_offset || is_shifted(part) || assigns_row && reads_row();
     });
-    found
+    has_offset
 }
 
 /// Applies the origins to the computations of one program unit.
@@ -175,39 +177,43 @@ impl<'u, 't> Origins<'u, 't> {
         computation: &mut Computation,
     ) {
         let Computation { left, arrays, interpretations, .. } = &mut *computation;
-        if let (Some(written), [target]) = (&mut left.written, root.written.as_slice()) {
+        if let (Some(left_reference), [target]) = (&mut left.written, root.written.as_slice()) {
             let (read, position) = (Rc::clone(target), root.position);
             let target = Contribution { read, position, distance: Rc::default(), is_passed_to_unknown: false };
             let bases = self.bases.subscripts(position, &target);
-            written.subscripts.iter_mut().zip(bases).for_each(|(subscript, base)| subscript.based = base);
+            left_reference.subscripts.iter_mut().zip(bases).for_each(|(subscript, base)| subscript.based = base);
         }
-        for (at, (plain, (_, contributions))) in arrays.iter().zip(by_array).enumerate() {
+        for (array_index, (default_description, (_, contributions))) in arrays.iter().zip(by_array).enumerate() {
             let rank = contributions[0].read.subscripts.len();
-            let has_one_rank = contributions.iter().all(|one| one.read.subscripts.len() == rank);
-            if !has_one_rank || plain.as_ref().is_err_and(|undescribed| hides_reads(undescribed.reason)) {
+            let has_one_rank = contributions.iter().all(|contribution| contribution.read.subscripts.len() == rank);
+            if !has_one_rank || default_description.as_ref().is_err_and(|undescribed| hides_reads(undescribed.reason)) {
                 continue;
             }
             let reads = self.bases.reads(root.position, contributions);
             let Some(reads) = reads.filter(|reads| !reads.is_empty()) else { continue };
-            interpretations.insert(at, Interpretations { plain: plain.clone(), reads });
+            interpretations.insert(array_index, Interpretations { plain: default_description.clone(), reads });
         }
-        let reads = interpretations.iter().flat_map(|(&at, one)| std::iter::repeat(&by_array[at].0).zip(&one.reads));
+        let reads = interpretations
+            .iter()
+            .flat_map(|(&array_index, candidates)| std::iter::repeat(&by_array[array_index].0).zip(&candidates.reads));
         let rows = self.grids.rows(left, reads);
         let mut measured: Vec<(usize, ArrayAccess)> = Vec::new();
-        for (&at, possible) in &*interpretations {
-            let (array, reads) = (&by_array[at].0, &possible.reads);
-            let is_grid = |at| reads.iter().any(|read| self.grids.is_position(left, &rows, array, read, at));
-            let chosen: Vec<_> =
-                (0..possible.rank()).map(|at| Interpretation { offsets: is_grid(at), names: false }).collect();
-            if chosen.iter().any(|one| one.offsets) {
-                measured.extend(possible.describe(left, &chosen).ok().map(|access| (at, access)));
+        for (&array_index, possible) in &*interpretations {
+            let (array, reads) = (&by_array[array_index].0, &possible.reads);
+            let is_grid =
+                |dimension| reads.iter().any(|read| self.grids.is_position(left, &rows, array, read, dimension));
+            let chosen: Vec<_> = (0..possible.rank())
+                .map(|dimension| Interpretation { offsets: is_grid(dimension), names: false })
+                .collect();
+            if chosen.iter().any(|interpretation| interpretation.offsets) {
+                measured.extend(possible.describe(left, &chosen).ok().map(|access| (array_index, access)));
             }
         }
         let is_wanted = left.bases().any(|(_, index)| index.kind == BaseKind::List)
             || arrays.iter().flatten().any(ArrayAccess::reads_neighbour)
             || measured.iter().flat_map(|(_, access)| access.distances()).any(|distance| distance <= MAX_DISTANCE);
         if is_wanted && !measured.is_empty() {
-            measured.into_iter().for_each(|(at, access)| arrays[at] = Ok(access));
+            measured.into_iter().for_each(|(array_index, access)| arrays[array_index] = Ok(access));
             computation.index_lists = self.index_lists(by_array, computation);
         }
     }
@@ -217,16 +223,19 @@ impl<'u, 't> Origins<'u, 't> {
         let reads = computation.arrays.iter().flatten().flat_map(|access| &access.classified);
         let bases = reads.flat_map(|read| &read.subscripts).filter_map(|subscript| subscript.based.as_ref());
         let bases = bases.chain(computation.left.bases().map(|(_, index)| index));
-        let origins: Vec<_> = bases.filter(|one| one.kind == BaseKind::List).flat_map(|one| one.form.atoms()).collect();
+        let origins: Vec<_> =
+            bases.filter(|index| index.kind == BaseKind::List).flat_map(|index| index.form.atoms()).collect();
         let effects = &self.unit.values.flow.effects;
-        let sets_origin = |one: &&Contribution| {
-            let mut defined =
-                effects.definitions_at(one.position).iter().map(|it| effects.variables.symbol(it.variable));
-            one.read.ordinal == 0 && defined.any(|symbol| origins.contains(&&IndexAtom::Variable(symbol)))
+        let sets_origin = |contribution: &&Contribution| {
+            let mut defined = effects
+                .definitions_at(contribution.position)
+                .iter()
+                .map(|definition| effects.variables.symbol(definition.variable));
+            contribution.read.ordinal == 0 && defined.any(|symbol| origins.contains(&&IndexAtom::Variable(symbol)))
         };
-        let is_list = |&at: &usize| {
-            by_array[at].1.iter().all(sets_origin)
-                && !computation.arrays[at].as_ref().is_ok_and(ArrayAccess::reads_neighbour)
+        let is_list = |&array_index: &usize| {
+            by_array[array_index].1.iter().all(sets_origin)
+                && !computation.arrays[array_index].as_ref().is_ok_and(ArrayAccess::reads_neighbour)
         };
         (0..by_array.len()).filter(is_list).collect()
     }

@@ -43,7 +43,7 @@ impl<'u, 't> Bases<'u, 't> {
     /// Classifies the reads of one array, with the bases of their subscripts. Returns `None` if no subscript has a
     /// base, or if a subscript cannot be classified.
     pub(super) fn reads(&self, root: FlowPosition, contributions: &[&Contribution]) -> Option<Vec<ClassifiedRead>> {
-        let bases: Vec<_> = contributions.iter().map(|one| self.subscripts(root, one)).collect();
+        let bases: Vec<_> = contributions.iter().map(|contribution| self.subscripts(root, contribution)).collect();
         bases.iter().flatten().flatten().next()?;
         let mut reads = Vec::with_capacity(contributions.len());
         for (contribution, bases) in contributions.iter().zip(bases) {
@@ -51,7 +51,7 @@ impl<'u, 't> Bases<'u, 't> {
             let mut fallback = |dimension: usize| bases[dimension].as_ref().map(BasedIndex::absolute);
             classify_with(&self.unit.values, root, contribution, &mut reads, &mut fallback).ok()?;
             for read in &mut reads[first..] {
-                read.subscripts.iter_mut().zip(&bases).for_each(|(written, base)| written.based.clone_from(base));
+                read.subscripts.iter_mut().zip(&bases).for_each(|(subscript, base)| subscript.based.clone_from(base));
             }
         }
         Some(reads)
@@ -65,15 +65,17 @@ impl<'u, 't> Bases<'u, 't> {
     fn subscript(&self, root: FlowPosition, reference: &Contribution, subscript: &Subscript) -> Option<BasedIndex> {
         let (values, position) = (&self.unit.values, reference.position);
         let SubscriptKind::Index(indices) = &subscript.kind else { return None };
-        let is_counted = |one: &Index| one.is_linear() && one.variables().any(|it| values.is_counted(position, it));
+        let is_counted =
+            |index: &Index| index.is_linear() && index.variables().any(|symbol| values.is_counted(position, symbol));
         if indices.iter().all(is_counted) || indices.iter().any(|index| index.inside.runs_over) {
             return None;
         }
         // A name in an inlined function belongs to another scope.
-        let written = subscript.scalar.filter(|_| reference.read.ordinal == 0);
-        let written = written.and_then(|(name, offset)| self.named(position, name, offset));
+        let written_scalar = subscript.scalar.filter(|_| reference.read.ordinal == 0);
+        let written_scalar = written_scalar.and_then(|(name, offset)| self.named(position, name, offset));
         let Ok(possible) = coordinates(values, root, position, &reference.distance, subscript) else {
-            let scalar = written.or_else(|| self.passed(position, indices).filter(|_| reference.read.ordinal != 0))?;
+            let scalar =
+                written_scalar.or_else(|| self.passed(position, indices).filter(|_| reference.read.ordinal != 0))?;
             let source = self.source(root, scalar).filter(|_| reference.distance.is_empty())?;
             return self.is_listed(source).then(|| self.variable(BaseKind::List, source, subscript.span));
         };
@@ -89,12 +91,13 @@ impl<'u, 't> Bases<'u, 't> {
         }
         // In a specification, only the name of a constant stands for a number.
         let is_constant = |symbol| matches!(values.resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
-        let written = written.filter(|scalar| index.form.as_constant().is_none() || is_constant(scalar.symbol));
+        let written_scalar =
+            written_scalar.filter(|scalar| index.form.as_constant().is_none() || is_constant(scalar.symbol));
         Some(BasedIndex {
             kind: BaseKind::Row,
-            name: written.map(|scalar| self.spelling(scalar.symbol, subscript.span)),
+            name: written_scalar.map(|scalar| self.spelling(scalar.symbol, subscript.span)),
             form: index.form.clone(),
-            offset: written.map_or(index.form.constant_term(), |scalar| scalar.offset),
+            offset: written_scalar.map_or(index.form.constant_term(), |scalar| scalar.offset),
         })
     }
 
@@ -121,10 +124,10 @@ impl<'u, 't> Bases<'u, 't> {
     fn passed(&self, position: FlowPosition, indices: &[Index]) -> Option<ScalarUse> {
         let ([index], values) = (indices, &self.unit.values) else { return None };
         let effects = &values.flow.effects;
-        let matching = |used: usize| {
-            let symbol = effects.variables.symbol(effects.uses[used].variable);
-            let known = values.scalar_values(position, symbol).filter(|known| known.len() == 1)?;
-            Some(ScalarUse { position, symbol, offset: index.form.distance_from(&known[0].form)? })
+        let matching = |use_index: usize| {
+            let symbol = effects.variables.symbol(effects.uses[use_index].variable);
+            let scalar_values = values.scalar_values(position, symbol).filter(|candidates| candidates.len() == 1)?;
+            Some(ScalarUse { position, symbol, offset: index.form.distance_from(&scalar_values[0].form)? })
         };
         as_scalar(position, &index.form).or_else(|| values.flow.uses_at(position).find_map(matching))
     }
@@ -177,7 +180,7 @@ impl<'u, 't> Bases<'u, 't> {
             && !has_aliases
             && change.is_none_or(|&change| change >= (symbol, root))
             && call.is_none_or(|&call| !is_shared || call >= root)
-            && value(root).is_none_or(|at_root| value(from) == Some(at_root))
+            && value(root).is_none_or(|root_value| value(from) == Some(root_value))
     }
 
     fn is_local(&self, symbol: SymbolId) -> bool {
@@ -187,8 +190,10 @@ impl<'u, 't> Bases<'u, 't> {
     /// Returns whether a loop around a use sets the scalar. The variable of a finished DO loop does not count.
     fn is_listed(&self, ScalarUse { position, symbol, .. }: ScalarUse) -> bool {
         let values = &self.unit.values;
-        let Some(used) = self.use_index(symbol, position).filter(|_| values.is_integer(symbol)) else { return false };
-        values.definitions_of(used).iter().any(|reaching| {
+        let Some(use_number) = self.use_index(symbol, position).filter(|_| values.is_integer(symbol)) else {
+            return false;
+        };
+        values.definitions_of(use_number).iter().any(|reaching| {
             let definition = values.flow.effects.definitions[reaching.definition];
             let statement = &values.tree.statements[values.flow.statements[definition.position]];
             (definition.kills || definition.kind == DefinitionKind::Assigned)

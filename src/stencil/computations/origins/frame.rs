@@ -41,9 +41,10 @@ impl Interpretations {
     ///
     /// The reason why no specification can describe the reads in this way.
     pub fn describe(&self, left: &LeftSide, chosen: &[Interpretation]) -> Result<ArrayAccess, Undescribed> {
-        let applies =
-            |(at, one): (usize, &Interpretation)| one.names || one.offsets && has_origin(left, &self.reads, at);
-        if !chosen.iter().enumerate().any(applies) {
+        let is_applicable = |(dimension, interpretation): (usize, &Interpretation)| {
+            interpretation.names || interpretation.offsets && has_origin(left, &self.reads, dimension)
+        };
+        if !chosen.iter().enumerate().any(is_applicable) {
             return self.plain.clone();
         }
         let (array, spelling) = match &self.plain {
@@ -68,26 +69,28 @@ pub fn relate_to_origins(
     reads: &[ClassifiedRead],
     chosen: &[Interpretation],
 ) -> Result<RelativeReads, (Reason, Span)> {
-    if let Some(other) = reads.iter().find(|read| read.coordinates.len() != chosen.len()) {
-        return Err((Reason::InconsistentInductionVariables, other.span));
+    if let Some(mismatched_read) = reads.iter().find(|read| read.coordinates.len() != chosen.len()) {
+        return Err((Reason::InconsistentInductionVariables, mismatched_read.span));
     }
-    let measured: Vec<usize> =
-        (0..chosen.len()).filter(|&at| chosen[at].offsets && has_origin(left, reads, at)).collect();
+    let measured: Vec<usize> = (0..chosen.len())
+        .filter(|&dimension| chosen[dimension].offsets && has_origin(left, reads, dimension))
+        .collect();
     let mut left = left.clone();
     let assigns_point = left.bases().any(|(_, index)| index.kind != BaseKind::Row);
-    if measured.iter().any(|&at| assigns_point || follows_left(&left, reads, at)) {
+    if measured.iter().any(|&dimension| assigns_point || follows_left(&left, reads, dimension)) {
         left.kind = ComputationKind::Stencil;
     }
     // Under `d(1,j)`, `pointed(dim=1)` must not describe both `c(j)` and `c(1)`, so the second needs `along`.
-    let is_used = |axis| reads.iter().flat_map(|read| &read.coordinates).any(|one| one.axis() == Some(axis));
+    let is_used =
+        |axis| reads.iter().flat_map(|read| &read.coordinates).any(|coordinate| coordinate.axis() == Some(axis));
     let has_default = measured.len() > 1 || left.axes.keys().copied().all(is_used);
-    let mut placed = reads.to_vec();
+    let mut adjusted_reads = reads.to_vec();
     for (dimension, interpretation) in chosen.iter().enumerate() {
         if measured.contains(&dimension) {
-            measure(&left, &mut placed, dimension, has_default)?;
+            measure(&left, &mut adjusted_reads, dimension, has_default)?;
             continue;
         }
-        for read in &mut placed {
+        for read in &mut adjusted_reads {
             if read.based(dimension).is_some_and(|index| index.kind == BaseKind::List) {
                 return Err((Reason::LoopVaryingIndex, read.subscripts[dimension].span));
             }
@@ -96,7 +99,7 @@ pub fn relate_to_origins(
             }
         }
     }
-    let mut relation = relate(&left, &placed, false)?;
+    let mut relation = relate(&left, &adjusted_reads, false)?;
     for dimension in measured.into_iter().filter(|_| has_default && left.kind == ComputationKind::Stencil) {
         relation.usual[dimension] = Some(dimension + 1);
     }
@@ -115,8 +118,8 @@ fn measure(
     for read in reads {
         let Some(index) = read.based(dimension) else { continue };
         let (direction, offset) = match origin_on_left(left, read, dimension) {
-            Some((at, offset)) if at == dimension && has_default => (Direction::Usual, offset),
-            Some((at, offset)) => (Direction::Along(at + 1), offset),
+            Some((left_dimension, offset)) if left_dimension == dimension && has_default => (Direction::Usual, offset),
+            Some((left_dimension, offset)) => (Direction::Along(left_dimension + 1), offset),
             None if index.kind == BaseKind::Row || index.kind == BaseKind::Point && follows_left => {
                 name_index(read, dimension);
                 continue;
@@ -139,8 +142,8 @@ fn measure(
 fn name_index(read: &mut ClassifiedRead, dimension: usize) {
     let Some(index) = read.based(dimension).filter(|index| index.name.is_some()) else { return };
     let text = index.text();
-    let place = Some(fixed_place(&index.form, text.as_deref()));
-    read.coordinates[dimension] = Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place });
+    let code = Some(fixed_place(&index.form, text.as_deref()));
+    read.coordinates[dimension] = Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place: code });
     read.subscripts[dimension].constant_name = text.map(Box::from);
 }
 
@@ -162,8 +165,10 @@ fn follows_left(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize) -> 
 pub(super) fn origin_on_left(left: &LeftSide, read: &ClassifiedRead, dimension: usize) -> Option<(usize, i64)> {
     let index = read.based(dimension)?;
     // In `d(j,1) = f(j,2,3)`, the row belongs to the 2 alone.
-    let is_taken = |at: usize| at != dimension && index.form.as_constant().is_some() && read.based(at).is_some();
-    let origins = left.bases().filter(|&(at, _)| !is_taken(at));
-    let offsets = origins.filter_map(|(at, origin)| Some((at, index.distance_from(origin)?)));
-    offsets.min_by_key(|&(at, _)| at.abs_diff(dimension))
+    let is_taken = |left_dimension: usize| {
+        left_dimension != dimension && index.form.as_constant().is_some() && read.based(left_dimension).is_some()
+    };
+    let origins = left.bases().filter(|&(left_dimension, _)| !is_taken(left_dimension));
+    let offsets = origins.filter_map(|(left_dimension, origin)| Some((left_dimension, index.distance_from(origin)?)));
+    offsets.min_by_key(|&(left_dimension, _)| left_dimension.abs_diff(dimension))
 }

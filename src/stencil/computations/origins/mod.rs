@@ -70,7 +70,7 @@ impl BasedIndex {
         let distance = self.form.distance_from(&origin.form)?;
         let has_same_base = match (&self.name, &origin.name) {
             _ if self.form.as_constant().is_none() => true,
-            (Some(name), Some(other)) => name.eq_ignore_ascii_case(other),
+            (Some(name), Some(origin_name)) => name.eq_ignore_ascii_case(origin_name),
             (None, None) => distance.unsigned_abs() <= MAX_DISTANCE,
             (Some(_), None) | (None, Some(_)) => false,
         };

@@ -28,8 +28,8 @@ impl Distances {
         if distance.is_empty() {
             return 0;
         }
-        if let Some(&known) = self.ids.get(distance) {
-            return known;
+        if let Some(&cached_id) = self.ids.get(distance) {
+            return cached_id;
         }
         let (id, shared) = (self.all.len() as DistanceId, SharedDistance::from(distance));
         self.all.push(Rc::clone(&shared));
@@ -46,8 +46,8 @@ impl Distances {
         if right == 0 {
             return left;
         }
-        if let Some(&known) = self.sums.get(&(left, right)) {
-            return known;
+        if let Some(&cached_sum) = self.sums.get(&(left, right)) {
+            return cached_sum;
         }
         let sum = add(&self.all[left as usize], &self.all[right as usize]);
         let id = self.id(&sum);
@@ -60,7 +60,7 @@ impl Distances {
 pub(super) fn add(left: &[(LoopId, Option<i64>)], right: &[(LoopId, Option<i64>)]) -> Distance {
     let mut sum = Distance::from_slice(left);
     for &(id, iterations) in right {
-        match sum.iter_mut().find(|(other, _)| *other == id) {
+        match sum.iter_mut().find(|(loop_id, _)| *loop_id == id) {
             Some((_, total)) => *total = total.zip(iterations).map(|(left, right)| left + right),
             None => sum.push((id, iterations)),
         }

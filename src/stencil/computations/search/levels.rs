@@ -41,18 +41,18 @@ pub(super) fn insert(levels: &mut PathLevels, level: usize) {
 
 /// Removes one search-path depth from the set `levels`, and returns whether the set contained it.
 pub(super) fn remove(levels: &mut PathLevels, level: usize) -> bool {
-    let is_there = levels.as_ref().is_some_and(|levels| levels.contains(level));
-    if is_there && let Some(levels) = levels {
+    let is_present = levels.as_ref().is_some_and(|levels| levels.contains(level));
+    if is_present && let Some(levels) = levels {
         Rc::make_mut(levels).remove(level);
     }
-    is_there
+    is_present
 }
 
-pub(super) fn join(levels: &mut PathLevels, others: &PathLevels) {
-    match (levels, others) {
+pub(super) fn join(levels: &mut PathLevels, other_levels: &PathLevels) {
+    match (levels, other_levels) {
         (_, None) => {}
-        (levels @ None, Some(others)) => *levels = Some(Rc::clone(others)),
-        (Some(levels), Some(others)) if others.is_subset(levels) => {}
-        (Some(levels), Some(others)) => Rc::make_mut(levels).union_with(others),
+        (levels @ None, Some(other_levels)) => *levels = Some(Rc::clone(other_levels)),
+        (Some(levels), Some(other_levels)) if other_levels.is_subset(levels) => {}
+        (Some(levels), Some(other_levels)) => Rc::make_mut(levels).union_with(other_levels),
     }
 }

@@ -132,12 +132,12 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// to it, belong to the root.
     pub(super) fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
         let (node, target) = (self.nodes.statement(position), self.target(position));
-        let found = self.search(node, target);
+        let result = self.search(node, target);
         if target.is_none() {
             // It flows to nothing, so no other search will need it.
             (self.own[node], self.reaching[node]) = (None, None);
         }
-        found
+        result
     }
 
     /// Returns the reads that flow into the value that a variable has when the procedure returns at `position`.
@@ -182,7 +182,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
         let mut root = Root::new(self.nodes.get(node).position());
         root.written = self.own(node).written.clone();
-        let mut through = Vec::new();
+        let mut visited_nodes = Vec::new();
         self.state.meet(node, 0);
         self.enter(&mut root, node, variable, 0);
         while let Some(step) = self.state.path.last_mut() {
@@ -192,9 +192,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
                     let (hop, distance) = (step.reaching.hops[next], step.distance);
                     let Some(distance) = self.follow(&mut root, hop, distance) else { continue };
                     if self.is_plain(hop.node) {
-                        self.gather(&mut root, &mut through, hop.node, distance);
+                        self.gather(&mut root, &mut visited_nodes, hop.node, distance);
                     } else {
-                        through.push(hop.node);
+                        visited_nodes.push(hop.node);
                         self.enter(&mut root, hop.node, Some(hop.variable), distance);
                     }
                 }
@@ -211,39 +211,39 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root.unparsed.dedup();
         root.entered.sort_unstable();
         root.entered.dedup();
-        through.sort_unstable();
-        through.dedup();
+        visited_nodes.sort_unstable();
+        visited_nodes.dedup();
         self.state.forget();
-        root.flowing = through.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
-        let through = self.wholly_part(&root, through);
-        (root, through.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
+        root.flowing = visited_nodes.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
+        let absorbed_nodes = self.wholly_part(&root, visited_nodes);
+        (root, absorbed_nodes.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
     }
 
-    /// Returns the nodes in `through` that the root absorbs, in their original order. A node is absorbed if its reads,
+    /// Returns the nodes in `visited_nodes` that the root absorbs, in their original order. A node is absorbed if its reads,
     /// and all reads that flow to it, belong to the root.
-    fn wholly_part(&mut self, root: &Root, mut through: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
+    fn wholly_part(&mut self, root: &Root, mut visited_nodes: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // Values that flow into an unknown call are not part of the root.
-        through.retain(|&node| self.own[node].as_ref().is_none_or(|own| own.unknown_call.is_none()));
-        let is_whole = |&node: &FlowNodeId| {
+        visited_nodes.retain(|&node| self.own[node].as_ref().is_none_or(|accesses| accesses.unknown_call.is_none()));
+        let is_absorbed = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
-            let own = self.own[node].iter().flat_map(|own| &own.reads);
-            own.into_iter().all(|read| belongs(self.unit, root.position, position, read))
+            let reads = self.own[node].iter().flat_map(|accesses| &accesses.reads);
+            reads.into_iter().all(|read| belongs(self.unit, root.position, position, read))
         };
-        let mut pending: Vec<FlowNodeId> = through.iter().copied().filter(|node| !is_whole(node)).collect();
+        let mut pending: Vec<FlowNodeId> = visited_nodes.iter().copied().filter(|node| !is_absorbed(node)).collect();
         if pending.is_empty() {
-            return through;
+            return visited_nodes;
         }
         let mut reached_by: FxHashMap<FlowNodeId, Vec<FlowNodeId>> = FxHashMap::default();
-        for &node in &through {
+        for &node in &visited_nodes {
             let reaching = self.reaching(node).unwrap_or_default();
             reaching.hops.iter().for_each(|hop| reached_by.entry(hop.node).or_default().push(node));
         }
-        let mut apart: BTreeSet<FlowNodeId> = pending.iter().copied().collect();
+        let mut excluded_nodes: BTreeSet<FlowNodeId> = pending.iter().copied().collect();
         while let Some(node) = pending.pop() {
             let users = reached_by.get(&node).into_iter().flatten().copied();
-            pending.extend(users.filter(|&user| apart.insert(user)));
+            pending.extend(users.filter(|&user| excluded_nodes.insert(user)));
         }
-        through.into_iter().filter(|node| !apart.contains(node)).collect()
+        visited_nodes.into_iter().filter(|node| !excluded_nodes.contains(node)).collect()
     }
 
     /// Returns the scalar that an assignment defines.
@@ -264,7 +264,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             return None;
         }
         if let Some(level) = self.state.history(hop) {
-            self.state.leave_out(|left_out| insert(&mut left_out.history, level));
+            self.state.leave_out(|pruning| insert(&mut pruning.history, level));
             return None;
         }
         self.state.meet(hop.node, distance);
@@ -274,9 +274,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Counts a visit to a statement, and returns whether the search is still within its limits.
     fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
         self.visits += 1;
-        let met = self.state.met[node].len();
+        let visit_count = self.state.met[node].len();
         let is_within =
-            met <= DISTANCES && !limits::exceeds!(self.visits, VISITS) && !limits::exceeds!(self.hops, HOPS);
+            visit_count <= DISTANCES && !limits::exceeds!(self.visits, VISITS) && !limits::exceeds!(self.hops, HOPS);
         root.is_incomplete |= !is_within;
         is_within
     }
@@ -284,8 +284,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Returns whether everything that flows to an assignment does so within one iteration and without a cycle. The
     /// search below such a *plain* assignment never prunes a definition, so its result does not depend on the path.
     fn is_plain(&mut self, node: FlowNodeId) -> bool {
-        if let Some(known) = self.plain[node] {
-            return known;
+        if let Some(cached_result) = self.plain[node] {
+            return cached_result;
         }
         // A statement in progress counts as not plain, because reaching it again means that there is a cycle.
         self.plain[node] = Some(false);
@@ -317,21 +317,22 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Records the reads of an assignment that satisfies `is_plain`, at the given iteration distance, and all reads
     /// that flow to it.
-    fn gather(&mut self, root: &mut Root, through: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
+    fn gather(&mut self, root: &mut Root, visited_nodes: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
         self.state.note_searched(node, distance, Some(LeftOut::default()));
         // The nodes from `next` on have not been recorded yet.
-        let mut next = through.len();
-        through.push(node);
-        while let Some(&node) = through.get(next) {
+        let mut next = visited_nodes.len();
+        visited_nodes.push(node);
+        while let Some(&node) = visited_nodes.get(next) {
             next += 1;
             let reaching = self.note(root, node, distance);
             self.hops += reaching.hops.len();
             for hop in &reaching.hops {
-                let met = self.state.meet(hop.node, distance);
-                let is_searched = met.iter().any(|met| met.distance == distance && met.searched.is_some());
+                let node_visits = self.state.meet(hop.node, distance);
+                let is_searched =
+                    node_visits.iter().any(|visit| visit.distance == distance && visit.searched.is_some());
                 if !is_searched && self.is_within_limits(root, hop.node) {
                     self.state.note_searched(hop.node, distance, Some(LeftOut::default()));
-                    through.push(hop.node);
+                    visited_nodes.push(hop.node);
                 }
             }
         }
@@ -341,14 +342,23 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let reaching = self.note(root, node, distance);
         let pending = reaching.hops.len();
-        let (defined_before, left_out, waiting) = (None, LeftOut::default(), Vec::new());
-        self.state.enter(PathStep { node, variable, distance, defined_before, reaching, pending, left_out, waiting });
+        let (defined_before, pruning, waiting) = (None, LeftOut::default(), Vec::new());
+        self.state.enter(PathStep {
+            node,
+            variable,
+            distance,
+            defined_before,
+            reaching,
+            pending,
+            left_out: pruning,
+            waiting,
+        });
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
     fn note(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
-        let own = self.own(node);
-        if own.unknown_call.is_some() {
+        let accesses = self.own(node);
+        if accesses.unknown_call.is_some() {
             self.state.unknown_calls.push(node);
             return Rc::default();
         }
@@ -360,9 +370,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
             distance: Rc::clone(&shared),
             is_passed_to_unknown: read.is_passed_to_unknown,
         };
-        let at = root.position;
-        let belonging = own.reads.iter().filter(|read| belongs(self.unit, at, position, read));
-        root.contributions.extend(belonging.map(contribution));
+        let root_position = root.position;
+        let relevant_reads = accesses.reads.iter().filter(|read| belongs(self.unit, root_position, position, read));
+        root.contributions.extend(relevant_reads.map(contribution));
         let reaching = self.reaching(node).unwrap_or_else(|| {
             root.is_incomplete = true;
             Rc::default()
@@ -374,28 +384,28 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Returns the array reads in the statement of a node.
     fn own(&mut self, node: FlowNodeId) -> Rc<Own> {
-        if let Some(known) = &self.own[node] {
-            return Rc::clone(known);
+        if let Some(cached_accesses) = &self.own[node] {
+            return Rc::clone(cached_accesses);
         }
         let unit = self.unit;
-        let own = match self.nodes.get(node) {
+        let accesses = match self.nodes.get(node) {
             FlowNode::Statement(position) => match unit.values.assignment(position) {
                 Some((target, value)) => {
-                    let (written, reads) = references(unit, position, target, value);
-                    Own { written: shared(written), reads: shared(reads), ..Own::default() }
+                    let (writes, reads) = references(unit, position, target, value);
+                    Own { written: shared(writes), reads: shared(reads), ..Own::default() }
                 }
                 None => Own::default(),
             },
             FlowNode::Called(position, variable) => {
                 let call = SubroutineCall::at_position(unit, position, variable);
-                let Some(known) = call.as_ref().and_then(|call| call.known(variable)) else {
+                let Some(call_reads) = call.as_ref().and_then(|call| call.known(variable)) else {
                     return self.unknown_call(node, position, call.as_ref());
                 };
-                Own { reads: shared(known.reads), taken: Some(known.taken), ..Own::default() }
+                Own { reads: shared(call_reads.reads), taken: Some(call_reads.taken), ..Own::default() }
             }
             FlowNode::Returned(..) => Own::default(),
         };
-        Rc::clone(self.own[node].insert(Rc::new(own)))
+        Rc::clone(self.own[node].insert(Rc::new(accesses)))
     }
 
     /// Returns the array reads that a call may make, for a call whose exact reads are unknown.
@@ -405,11 +415,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
         position: FlowPosition,
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<Own> {
-        let own = self.unknown_calls.entry(position).or_insert_with(|| {
+        let accesses = self.unknown_calls.entry(position).or_insert_with(|| {
             let reads = shared(passed_reads(self.unit, position, call));
             Rc::new(Own { reads, unknown_call: Some(node), ..Own::default() })
         });
-        Rc::clone(self.own[node].insert(Rc::clone(own)))
+        Rc::clone(self.own[node].insert(Rc::clone(accesses)))
     }
 
     /// Returns the definitions that the search follows from a node, or `None` if the work limit was reached. There are
@@ -425,22 +435,22 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Returns the definitions that reach a node, or `None` if the work limit was reached.
     fn reaching(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
-        if let Some(known) = &self.reaching[node] {
-            return Some(Rc::clone(known));
+        if let Some(cached_inflow) = &self.reaching[node] {
+            return Some(Rc::clone(cached_inflow));
         }
         if limits::exceeds!(self.found, FOUND) {
             return None;
         }
-        let of = self.nodes.get(node);
-        let own = matches!(of, FlowNode::Called(..)).then(|| self.own(node));
-        let taken = own.as_ref().and_then(|own| own.taken.as_ref());
-        let found = Rc::new(reaching(self.unit, &self.nodes, of, taken, &mut self.distances));
-        self.found += found.hops.len() + found.unparsed.len() + 1;
+        let flow_node = self.nodes.get(node);
+        let accesses = matches!(flow_node, FlowNode::Called(..)).then(|| self.own(node));
+        let input_scalars = accesses.as_ref().and_then(|accesses| accesses.taken.as_ref());
+        let inflow = Rc::new(reaching(self.unit, &self.nodes, flow_node, input_scalars, &mut self.distances));
+        self.found += inflow.hops.len() + inflow.unparsed.len() + 1;
         if self.remembered < REMEMBERED {
-            self.remembered += found.hops.len() + 1;
-            self.reaching[node] = Some(Rc::clone(&found));
+            self.remembered += inflow.hops.len() + 1;
+            self.reaching[node] = Some(Rc::clone(&inflow));
         }
-        Some(found)
+        Some(inflow)
     }
 }
 
@@ -449,8 +459,15 @@ fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
 }
 
 /// Returns the key for sorting and deduplicating the reads that flow to a root.
-fn key(of: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
-    (of.position, of.read.span, of.read.ordinal, &of.read.array, of.is_passed_to_unknown, &of.distance)
+fn key(contribution: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
+    (
+        contribution.position,
+        contribution.read.span,
+        contribution.read.ordinal,
+        &contribution.read.array,
+        contribution.is_passed_to_unknown,
+        &contribution.distance,
+    )
 }
 
 /// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's

@@ -47,8 +47,10 @@ impl Nodes {
     /// Creates the nodes of a unit.
     pub(super) fn new(unit: &UnitContext<'_>) -> Self {
         let (statements, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
-        let mut called = Vec::new();
-        for definitions in effects.definitions.as_raw_slice().chunk_by(|one, next| one.position == next.position) {
+        let mut call_definitions = Vec::new();
+        for definitions in
+            effects.definitions.as_raw_slice().chunk_by(|previous, next| previous.position == next.position)
+        {
             let by_functions = LazyCell::new(|| defined_by_functions(unit, definitions[0].position));
             for &Definition { position, variable, kind, .. } in definitions {
                 let is_node = match kind {
@@ -58,12 +60,12 @@ impl Nodes {
                     }
                     DefinitionKind::Assigned | DefinitionKind::Other | DefinitionKind::Unparsed => false,
                 };
-                called.extend(is_node.then_some((position, variable)));
+                call_definitions.extend(is_node.then_some((position, variable)));
             }
         }
-        called.sort_unstable();
-        called.dedup();
-        Nodes { statements, called, returned: Vec::new() }
+        call_definitions.sort_unstable();
+        call_definitions.dedup();
+        Nodes { statements, called: call_definitions, returned: Vec::new() }
     }
 
     /// Returns the number of nodes.
@@ -72,11 +74,11 @@ impl Nodes {
     }
 
     pub(super) fn get(&self, id: FlowNodeId) -> FlowNode {
-        let Some(at) = id.index().checked_sub(self.statements) else { return FlowNode::Statement(position_of(id)) };
-        match self.called.get(at) {
+        let Some(index) = id.index().checked_sub(self.statements) else { return FlowNode::Statement(position_of(id)) };
+        match self.called.get(index) {
             Some(&(position, variable)) => FlowNode::Called(position, variable),
             None => {
-                let (position, variable) = self.returned[at - self.called.len()];
+                let (position, variable) = self.returned[index - self.called.len()];
                 FlowNode::Returned(position, variable)
             }
         }
@@ -94,8 +96,8 @@ impl Nodes {
 
     /// Returns the node for the value that a call assigns in `definition`, or `None` if there is no such node.
     pub(super) fn called(&self, definition: Definition) -> Option<FlowNodeId> {
-        let at = self.called.binary_search(&(definition.position, definition.variable)).ok()?;
-        Some(FlowNodeId::new(self.statements + at))
+        let index = self.called.binary_search(&(definition.position, definition.variable)).ok()?;
+        Some(FlowNodeId::new(self.statements + index))
     }
 
     /// Adds a node for the value of a variable at a return.

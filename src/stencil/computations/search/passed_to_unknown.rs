@@ -28,32 +28,33 @@ impl FlowSearch<'_, '_> {
         calls.sort_unstable();
         calls.dedup();
         let key = (self.unit.values.flow.loops.innermost(root.position), calls);
-        if let Some(known) = self.passed_to_unknown.get(&key) {
-            self.visits += known.len();
+        if let Some(cached_contributions) = self.passed_to_unknown.get(&key) {
+            self.visits += cached_contributions.len();
             if self.visits > VISITS {
                 root.is_incomplete = true;
             } else {
-                root.contributions.extend_from_slice(known);
+                root.contributions.extend_from_slice(cached_contributions);
             }
             return;
         }
-        let (before, none) = (root.contributions.len(), self.distances.get(0));
+        let (before, zero_distance) = (root.contributions.len(), self.distances.get(0));
         for node in self.flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
-            let own = self.own[node].iter().filter(|own| own.unknown_call.is_none_or(|call| call == node));
-            let reads = own.flat_map(|own| &own.reads);
-            let belonging = reads.filter(|read| belongs(self.unit, root.position, position, read));
-            root.contributions.extend(belonging.map(|read| Contribution {
+            let node_accesses =
+                self.own[node].iter().filter(|accesses| accesses.unknown_call.is_none_or(|call| call == node));
+            let reads = node_accesses.flat_map(|accesses| &accesses.reads);
+            let relevant_reads = reads.filter(|read| belongs(self.unit, root.position, position, read));
+            root.contributions.extend(relevant_reads.map(|read| Contribution {
                 read: Rc::clone(read),
                 position,
-                distance: Rc::clone(&none),
+                distance: Rc::clone(&zero_distance),
                 is_passed_to_unknown: true,
             }));
         }
-        let found = &root.contributions[before..];
+        let new_contributions = &root.contributions[before..];
         if !root.is_incomplete && self.remembered < REMEMBERED {
-            self.remembered += key.1.len() + found.len();
-            self.passed_to_unknown.insert(key, found.to_vec());
+            self.remembered += key.1.len() + new_contributions.len();
+            self.passed_to_unknown.insert(key, new_contributions.to_vec());
         }
     }
 
@@ -62,18 +63,21 @@ impl FlowSearch<'_, '_> {
     pub(super) fn perhaps_missed(&mut self) -> &[Contribution] {
         if self.missed.is_none() {
             let definitions = self.unit.values.flow.effects.definitions.iter();
-            let mut found: Vec<Contribution> = Vec::new();
-            for position in definitions.filter(|one| one.kind == DefinitionKind::Assigned).map(|one| one.position) {
+            let mut contributions: Vec<Contribution> = Vec::new();
+            for position in definitions
+                .filter(|definition| definition.kind == DefinitionKind::Assigned)
+                .map(|definition| definition.position)
+            {
                 for read in &self.own(self.nodes.statement(position)).reads {
-                    if !limits::reached!(MISSED, found.len() >= MISSED)
-                        && found.iter().all(|other| other.read.array != read.array)
+                    if !limits::reached!(MISSED, contributions.len() >= MISSED)
+                        && contributions.iter().all(|contribution| contribution.read.array != read.array)
                     {
                         let (read, distance) = (Rc::clone(read), self.distances.get(0));
-                        found.push(Contribution { read, position, distance, is_passed_to_unknown: false });
+                        contributions.push(Contribution { read, position, distance, is_passed_to_unknown: false });
                     }
                 }
             }
-            self.missed = Some(found);
+            self.missed = Some(contributions);
         }
         self.missed.as_deref().unwrap_or_default()
     }
@@ -85,22 +89,22 @@ impl FlowSearch<'_, '_> {
     /// inside out, so that no value has to be visited twice.
     fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
         let flow = self.unit.values.flow;
-        let mut found = FixedBitSet::with_capacity(self.nodes.count());
-        let mut passed = FixedBitSet::with_capacity(flow.values.all.len());
-        for around in flow.loops.chain(flow.loops.innermost(root.position)).map(Some).chain([None]) {
+        let mut visited_nodes = FixedBitSet::with_capacity(self.nodes.count());
+        let mut visited_values = FixedBitSet::with_capacity(flow.values.all.len());
+        for enclosing_loop in flow.loops.chain(flow.loops.innermost(root.position)).map(Some).chain([None]) {
             let mut pending = std::mem::take(&mut outer);
             while let Some(id) = pending.pop() {
-                if found.contains(id.index()) {
+                if visited_nodes.contains(id.index()) {
                     continue;
                 }
                 let node = self.nodes.get(id);
-                if flow.loops.innermost(node.position()) != around {
+                if flow.loops.innermost(node.position()) != enclosing_loop {
                     outer.push(id);
                     continue;
                 }
-                found.insert(id.index());
-                let own = self.own(id);
-                if let Some(call) = own.unknown_call.filter(|&call| call != id) {
+                visited_nodes.insert(id.index());
+                let accesses = self.own(id);
+                if let Some(call) = accesses.unknown_call.filter(|&call| call != id) {
                     pending.push(call);
                     continue;
                 }
@@ -109,12 +113,13 @@ impl FlowSearch<'_, '_> {
                     root.is_incomplete = true;
                     continue;
                 }
-                let taken = own.taken.as_ref();
-                self.hops += reaching_unvisited(self.unit, &self.nodes, node, taken, &mut passed, &mut pending);
+                let input_scalars = accesses.taken.as_ref();
+                self.hops +=
+                    reaching_unvisited(self.unit, &self.nodes, node, input_scalars, &mut visited_values, &mut pending);
             }
             outer.sort_unstable();
             outer.dedup();
         }
-        found
+        visited_nodes
     }
 }

@@ -34,33 +34,33 @@ pub(super) struct Hop {
     pub(super) is_earlier: bool,
 }
 
-/// Returns the definitions that reach a node. For a call, `taken` is the set of scalars on which the result depends, if
+/// Returns the definitions that reach a node. For a call, `input_scalars` is the set of scalars on which the result depends, if
 /// known; only their definitions are returned.
 pub(super) fn reaching(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
-    taken: Option<&BTreeSet<VariableId>>,
+    input_scalars: Option<&BTreeSet<VariableId>>,
     distances: &mut Distances,
 ) -> Inflow {
     let effects = &unit.values.flow.effects;
-    let around = unit.values.flow.loops.innermost(node.position());
-    let mut found = Inflow::default();
-    for index in uses(unit, node, taken) {
+    let enclosing_loop = unit.values.flow.loops.innermost(node.position());
+    let mut inflow = Inflow::default();
+    for index in uses(unit, node, input_scalars) {
         let variable = effects.uses[index].variable;
         if unit.values.summarises && unit.values.flow.may_be_entered_with(index) {
-            found.entered.push(variable);
+            inflow.entered.push(variable);
         }
         let definitions = unit.values.definitions_of(index);
-        found.hops.reserve(definitions.len());
+        inflow.hops.reserve(definitions.len());
         let overwriting = LazyCell::new(|| unit.values.overwriting_loops(node.position(), &definitions));
         for &reaching in &definitions {
             let definition = effects.definitions[reaching.definition];
-            if !may_belong(unit, around, definition.position) || is_own_result(unit, node, definition) {
+            if !may_belong(unit, enclosing_loop, definition.position) || is_own_result(unit, node, definition) {
                 continue;
             }
             if definition.kind == DefinitionKind::Unparsed {
-                found.unparsed.push(definition.position);
+                inflow.unparsed.push(definition.position);
             }
             if let Some(node) = node_of(unit, nodes, definition) {
                 let distance = unit.values.distance(index, reaching);
@@ -68,12 +68,12 @@ pub(super) fn reaching(
                     continue;
                 }
                 let distance = distances.id(&distance);
-                let is_earlier = distance != 0 || !unit.values.summarises && reaching.scope != around;
-                found.hops.push(Hop { node, variable, distance, is_earlier });
+                let is_earlier = distance != 0 || !unit.values.summarises && reaching.scope != enclosing_loop;
+                inflow.hops.push(Hop { node, variable, distance, is_earlier });
             }
         }
     }
-    found
+    inflow
 }
 
 /// Adds the nodes that flow into a node through values that have not been visited yet, and returns the number of values
@@ -83,44 +83,50 @@ pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
-    taken: Option<&BTreeSet<VariableId>>,
-    passed: &mut FixedBitSet,
-    found: &mut Vec<FlowNodeId>,
+    input_scalars: Option<&BTreeSet<VariableId>>,
+    visited_values: &mut FixedBitSet,
+    sources: &mut Vec<FlowNodeId>,
 ) -> usize {
     let flow = unit.values.flow;
-    let around = flow.loops.innermost(node.position());
+    let enclosing_loop = flow.loops.innermost(node.position());
     let mut count = 0;
-    for index in uses(unit, node, taken) {
+    for index in uses(unit, node, input_scalars) {
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
-            if may_belong(unit, around, definition.position) {
-                found.extend(node_of(unit, nodes, definition));
+            if may_belong(unit, enclosing_loop, definition.position) {
+                sources.extend(node_of(unit, nodes, definition));
             }
         };
-        count += flow.reaching_unvisited(index, passed, add);
+        count += flow.reaching_unvisited(index, visited_values, add);
     }
     count
 }
 
-/// Returns the variable uses whose values flow into a node. For a call, `taken` is the set of scalars on which the
+/// Returns the variable uses whose values flow into a node. For a call, `input_scalars` is the set of scalars on which the
 /// result depends, if known; only their uses are returned.
-fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
+fn uses(
+    unit: &UnitContext<'_>,
+    node: FlowNode,
+    input_scalars: Option<&BTreeSet<VariableId>>,
+) -> impl Iterator<Item = usize> {
     let flow = unit.values.flow;
-    let around = flow.loops.innermost(node.position());
+    let enclosing_loop = flow.loops.innermost(node.position());
     // A function also receives arguments inside a condition.
     let is_function = matches!(node, FlowNode::Called(..)) && !SubroutineCall::stands_at(unit, node.position());
     flow.uses_at(node.position()).filter(move |&index| {
         let Use { variable, flows, .. } = flow.effects.uses[index];
         let is_wanted = match node {
             FlowNode::Statement(_) => true,
-            FlowNode::Called(..) => taken.is_none_or(|taken| taken.contains(&variable)),
+            FlowNode::Called(..) => input_scalars.is_none_or(|scalars| scalars.contains(&variable)),
             FlowNode::Returned(_, returned) => variable == returned,
         };
         // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
         let symbol = flow.effects.variables.symbol(variable);
         (flows || is_function)
             && is_wanted
-            && flow.induction_variables(around).all(|(_, counted)| counted.symbol != symbol)
+            && flow
+                .induction_variables(enclosing_loop)
+                .all(|(_, induction_variable)| induction_variable.symbol != symbol)
     })
 }
 
@@ -142,10 +148,12 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     }
 }
 
-/// Returns whether a definition can contribute reads to a root in the loop `used`, which encloses the use of the value.
+/// Returns whether a definition can contribute reads to a root in the loop `use_loop`, which encloses the use of the value.
 /// The definition must be in that loop or an enclosing loop, unless the use is in no loop.
-fn may_belong(unit: &UnitContext<'_>, used: Option<LoopId>, defined: FlowPosition) -> bool {
+fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, defined: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defined = loops.innermost(defined);
-    unit.values.summarises || defined == used || defined.is_some_and(|id| loops.chain(used).any(|around| around == id))
+    unit.values.summarises
+        || defined == use_loop
+        || defined.is_some_and(|id| loops.chain(use_loop).any(|enclosing_loop| enclosing_loop == id))
 }

@@ -77,14 +77,14 @@ impl SearchState {
     /// Records a visit to a statement at an iteration distance, unless the statement already has too many visits.
     /// Returns all visits to the statement.
     pub(super) fn meet(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Met] {
-        let met = &mut self.met[node];
-        if met.is_empty() {
+        let visits = &mut self.met[node];
+        if visits.is_empty() {
             self.met_at.push(node);
         }
-        if !limits::exceeds!(met.len(), DISTANCES) && !met.iter().any(|met| met.distance == distance) {
-            met.push(Met { distance, searched: None });
+        if !limits::exceeds!(visits.len(), DISTANCES) && !visits.iter().any(|visit| visit.distance == distance) {
+            visits.push(Met { distance, searched: None });
         }
-        met
+        visits
     }
 
     /// Clears the record of which nodes the search has visited.
@@ -106,8 +106,8 @@ impl SearchState {
     /// Records the result of searching a statement at an iteration distance. `searched` is `None` if the statement must
     /// be searched again, and otherwise records why parts below it were pruned.
     pub(super) fn note_searched(&mut self, node: FlowNodeId, distance: DistanceId, searched: Option<LeftOut>) {
-        if let Some(met) = self.met[node].iter_mut().find(|met| met.distance == distance) {
-            met.searched = searched;
+        if let Some(visit) = self.met[node].iter_mut().find(|visit| visit.distance == distance) {
+            visit.searched = searched;
         }
     }
 
@@ -117,13 +117,13 @@ impl SearchState {
     pub(super) fn is_known(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
         let on_path = self.level[node].filter(|&level| self.path[level].distance == distance);
         if let Some(level) = on_path {
-            self.leave_out(|left_out| insert(&mut left_out.cycles, level));
+            self.leave_out(|pruning| insert(&mut pruning.cycles, level));
             return true;
         }
-        let met = self.met[node].iter().find(|met| met.distance == distance);
-        let searched = met.and_then(|met| met.searched.clone());
+        let visit = self.met[node].iter().find(|visit| visit.distance == distance);
+        let searched = visit.and_then(|visit| visit.searched.clone());
         if let Some(below) = &searched {
-            self.leave_out(|left_out| left_out.join(below));
+            self.leave_out(|pruning| pruning.join(below));
         }
         searched.is_some()
     }
@@ -158,15 +158,15 @@ impl SearchState {
             self.released(node, distance, height, &step.left_out);
         }
         self.wait(step.node, step.distance, step.left_out.clone());
-        self.leave_out(|left_out| left_out.join(&step.left_out));
+        self.leave_out(|pruning| pruning.join(&step.left_out));
     }
 
     /// Updates an incompletely searched statement after the ancestor at level `height`, which caused the pruning, has
     /// left the path. Definitions that were skipped because of that ancestor may now be searched. If a cycle led back
     /// to the ancestor, the statement is as complete as the ancestor was.
     fn released(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &LeftOut) {
-        let met = self.met[node].iter_mut().find(|met| met.distance == distance);
-        let Some(mut below) = met.and_then(|met| met.searched.take()) else { return };
+        let visit = self.met[node].iter_mut().find(|visit| visit.distance == distance);
+        let Some(mut below) = visit.and_then(|visit| visit.searched.take()) else { return };
         if remove(&mut below.history, height) {
             return;
         }
@@ -176,11 +176,11 @@ impl SearchState {
     }
 
     /// Records that the search below a statement, at an iteration distance, was incomplete for the reasons in
-    /// `left_out`. The record is updated when the deepest ancestor among those reasons leaves the search path.
-    fn wait(&mut self, node: FlowNodeId, distance: DistanceId, left_out: LeftOut) {
-        if let Some(deepest) = left_out.deepest() {
+    /// `pruning`. The record is updated when the deepest ancestor among those reasons leaves the search path.
+    fn wait(&mut self, node: FlowNodeId, distance: DistanceId, pruning: LeftOut) {
+        if let Some(deepest) = pruning.deepest() {
             self.path[deepest].waiting.push((node, distance));
         }
-        self.note_searched(node, distance, Some(left_out));
+        self.note_searched(node, distance, Some(pruning));
     }
 }

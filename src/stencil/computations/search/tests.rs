@@ -87,8 +87,8 @@ fn assigned() -> impl Strategy<Value = Assigned> {
     )
 }
 
-fn assignments(most: usize) -> impl Strategy<Value = Vec<Assigned>> {
-    prop::collection::vec(assigned(), 0..=most)
+fn assignments(max_count: usize) -> impl Strategy<Value = Vec<Assigned>> {
+    prop::collection::vec(assigned(), 0..=max_count)
 }
 
 /// Generates a loop body, with nested bodies up to the given depth.
@@ -96,7 +96,7 @@ fn body(items: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
     let simple = prop_oneof![
         6 => assigned().prop_map(Item::Always),
         2 => assigned().prop_map(Item::Perhaps),
-        1 => (assignments(2), assignments(2)).prop_map(|(then, otherwise)| Item::Branches(then, otherwise)),
+        1 => (assignments(2), assignments(2)).prop_map(|(then_branch, else_branch)| Item::Branches(then_branch, else_branch)),
     ];
     let item = match depth {
         0 => simple.boxed(),
@@ -140,7 +140,7 @@ impl Writer {
             Form::Unknown => Some("other"),
         };
         if let Some(name) = name {
-            let operand = |at: usize| assigned.operands.get(at).map_or(0, |operand| operand % self.scalars);
+            let operand = |index: usize| assigned.operands.get(index).map_or(0, |operand| operand % self.scalars);
             return self.line(format_args!(
                 "{condition}call {name}({read}, x{}, x{}, x{target})",
                 operand(0),
@@ -148,15 +148,15 @@ impl Writer {
             ));
         }
         let mut line = format!("{condition}x{target} = {read}");
-        let own = assigned.is_accumulation.then_some(target);
-        for operand in assigned.operands.iter().map(|operand| operand % self.scalars).chain(own) {
+        let accumulator = assigned.is_accumulation.then_some(target);
+        for operand in assigned.operands.iter().map(|operand| operand % self.scalars).chain(accumulator) {
             line += &format!(" + x{operand}");
         }
         self.line(format_args!("{line}"));
     }
 
-    fn all_assigned(&mut self, all: &[Assigned]) {
-        all.iter().for_each(|assigned| self.assigned(assigned, ""));
+    fn all_assigned(&mut self, assignments: &[Assigned]) {
+        assignments.iter().for_each(|assigned| self.assigned(assigned, ""));
     }
 
     /// Writes a loop body. If `result` is given, the body ends by assigning that scalar to an array element.
@@ -168,24 +168,24 @@ impl Writer {
             None => self.line(format_args!("do while (k > 0)")),
         }
         // The positions before, between and after the items. Each jump target gets a label.
-        let (first_label, places) = (10 * (self.labels + 1), body.items.len() + 1);
-        self.labels += places;
-        let jumps: Vec<_> = body.jumps.iter().map(|&(from, to)| (from % places, to % places)).collect();
-        for place in 0..places {
-            if jumps.iter().any(|&(_, to)| to == place) {
-                self.line(format_args!("{} continue", first_label + 10 * place));
+        let (first_label, position_count) = (10 * (self.labels + 1), body.items.len() + 1);
+        self.labels += position_count;
+        let jumps: Vec<_> = body.jumps.iter().map(|&(from, to)| (from % position_count, to % position_count)).collect();
+        for position in 0..position_count {
+            if jumps.iter().any(|&(_, to)| to == position) {
+                self.line(format_args!("{} continue", first_label + 10 * position));
             }
-            for &(_, to) in jumps.iter().filter(|&&(from, _)| from == place) {
-                self.line(format_args!("if (k > {place}) goto {}", first_label + 10 * to));
+            for &(_, to) in jumps.iter().filter(|&&(from, _)| from == position) {
+                self.line(format_args!("if (k > {position}) goto {}", first_label + 10 * to));
             }
-            match body.items.get(place) {
+            match body.items.get(position) {
                 Some(Item::Always(assigned)) => self.assigned(assigned, ""),
                 Some(Item::Perhaps(assigned)) => self.assigned(assigned, "if (k > 3) "),
-                Some(Item::Branches(then, otherwise)) => {
+                Some(Item::Branches(then_branch, else_branch)) => {
                     self.line(format_args!("if (k > 5) then"));
-                    self.all_assigned(then);
+                    self.all_assigned(then_branch);
                     self.line(format_args!("else"));
-                    self.all_assigned(otherwise);
+                    self.all_assigned(else_branch);
                     self.line(format_args!("end if"));
                 }
                 Some(Item::Loop(inner)) => self.body(inner, None),
@@ -256,23 +256,23 @@ impl<'a, 't> AllPaths<'a, 't> {
         Some(std::mem::take(&mut self.flowing))
     }
 
-    /// Returns `from` and the nodes in `flowing` that flow to it, except through an unknown call.
-    fn reachable(&mut self, from: FlowNodeId, flowing: &BTreeSet<FlowNodeId>) -> BTreeSet<FlowNodeId> {
-        let mut found = BTreeSet::from([from]);
+    /// Returns `from` and the nodes in `candidates` that flow to it, except through an unknown call.
+    fn reachable(&mut self, from: FlowNodeId, candidates: &BTreeSet<FlowNodeId>) -> BTreeSet<FlowNodeId> {
+        let mut visited_nodes = BTreeSet::from([from]);
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
             let reaching = self.reaching(node);
-            let below = reaching.hops.iter().map(|hop| hop.node).filter(|below| flowing.contains(below));
-            pending.extend(below.filter(|&below| found.insert(below)));
+            let below = reaching.hops.iter().map(|hop| hop.node).filter(|below| candidates.contains(below));
+            pending.extend(below.filter(|&below| visited_nodes.insert(below)));
         }
-        found
+        visited_nodes
     }
 
     /// Returns the definitions that reach a node.
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
-        let of = self.nodes.get(node);
-        let taken = self.known(node).map(|called| called.taken);
-        let find = || Rc::new(reaching(self.unit, &self.nodes, of, taken.as_ref(), &mut self.distances));
+        let flow_node = self.nodes.get(node);
+        let input_scalars = self.known(node).map(|call_reads| call_reads.taken);
+        let find = || Rc::new(reaching(self.unit, &self.nodes, flow_node, input_scalars.as_ref(), &mut self.distances));
         Rc::clone(self.reaching.entry(node).or_insert_with(find))
     }
 
@@ -305,9 +305,9 @@ impl<'a, 't> AllPaths<'a, 't> {
     /// most one read.
     fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
-        let belonging =
+        let memberships =
             self.reads(node).iter().map(|read| belongs(self.unit, root, position, read)).collect::<Vec<_>>();
-        (belonging.contains(&true), !belonging.contains(&false))
+        (memberships.contains(&true), !memberships.contains(&false))
     }
 
     /// Records all nodes from which a path leads into an unknown call.
@@ -372,40 +372,46 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
             for position in
                 unit.values.flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some())
             {
-                let (root, through) = search.contributions(position);
+                let (root, absorbed_positions) = search.contributions(position);
                 let expected = all_paths.flowing(position, search.target(position)).filter(|_| !root.is_incomplete);
                 let Some(mut expected) = expected else {
                     tally.skipped.set(tally.skipped.get() + 1);
                     continue;
                 };
                 tally.compared.set(tally.compared.get() + 1);
-                let at_root = all_paths.nodes.statement(position);
-                let flowing: BTreeSet<FlowNodeId> =
-                    expected.iter().map(|&(at, _)| at).filter(|&at| at != at_root).collect();
-                let is_part = |&at: &FlowNodeId| {
-                    let below = all_paths.reachable(at, &flowing);
+                let root_node = all_paths.nodes.statement(position);
+                let source_nodes: BTreeSet<FlowNodeId> =
+                    expected.iter().map(|&(node, _)| node).filter(|&node| node != root_node).collect();
+                let is_part = |&node: &FlowNodeId| {
+                    let below = all_paths.reachable(node, &source_nodes);
                     below.into_iter().all(|below| all_paths.belonging(position, below).1)
                 };
-                let parts: Vec<FlowNodeId> = flowing.iter().copied().filter(is_part).collect();
+                let parts: Vec<FlowNodeId> = source_nodes.iter().copied().filter(is_part).collect();
                 let parts = parts.into_iter().filter_map(|node| all_paths.nodes.position_of_statement(node));
                 let expected_through: BTreeSet<FlowPosition> = parts.collect();
-                expected.retain(|&(at, _)| all_paths.belonging(position, at).0);
+                expected.retain(|&(node, _)| all_paths.belonging(position, node).0);
                 let position_of = |node: FlowNodeId| all_paths.nodes.get(node).position();
                 let passed_to_unknown =
-                    all_paths.passed_to_unknown.iter().filter(|&&at| all_paths.belonging(position, at).0);
+                    all_paths.passed_to_unknown.iter().filter(|&&node| all_paths.belonging(position, node).0);
                 let passed_to_unknown = passed_to_unknown.map(|&node| (position_of(node), Distance::new(), true));
                 let expected = expected.iter().map(|(node, distance)| (position_of(*node), distance.clone(), false));
                 let expected: BTreeSet<_> = expected.chain(passed_to_unknown).collect();
-                let found: BTreeSet<_> = root
+                let actual: BTreeSet<_> = root
                     .contributions
                     .iter()
-                    .map(|one| (one.position, Distance::from_slice(&one.distance), one.is_passed_to_unknown))
+                    .map(|contribution| {
+                        (
+                            contribution.position,
+                            Distance::from_slice(&contribution.distance),
+                            contribution.is_passed_to_unknown,
+                        )
+                    })
                     .collect();
-                if found != expected || !through.iter().eq(&expected_through) {
+                if actual != expected || !absorbed_positions.iter().eq(&expected_through) {
                     result = Err(format!(
-                        "{text}root {position:?}, paper {paper}\nmissing: {:?}\ntoo many: {:?}\nthrough {through:?}, expected {expected_through:?}",
-                        expected.difference(&found).collect::<Vec<_>>(),
-                        found.difference(&expected).collect::<Vec<_>>(),
+                        "{text}root {position:?}, paper {paper}\nmissing: {:?}\ntoo many: {:?}\nthrough {absorbed_positions:?}, expected {expected_through:?}",
+                        expected.difference(&actual).collect::<Vec<_>>(),
+                        actual.difference(&expected).collect::<Vec<_>>(),
                     ));
                     return;
                 }

@@ -20,7 +20,7 @@ fn error(source: &str) -> (usize, usize, String) {
     let text = text_of(source);
     let error = parse(&text.text).expect_err(source);
     let before = &source[..text.source_offset(error.offset) as usize];
-    let column = before.len() - before.rfind('\n').map_or(0, |at| at + 1) + 1;
+    let column = before.len() - before.rfind('\n').map_or(0, |offset| offset + 1) + 1;
     (before.matches('\n').count() + 1, column, error.to_string())
 }
 
@@ -30,8 +30,8 @@ fn column(line: &str) -> (usize, String) {
 }
 
 #[track_caller]
-fn assert_error(line: &str, at: usize, message: &str) {
-    assert_eq!(column(line), (at, message.to_owned()), "{line}");
+fn assert_error(line: &str, expected_column: usize, message: &str) {
+    assert_eq!(column(line), (expected_column, message.to_owned()), "{line}");
 }
 
 #[test]
@@ -67,15 +67,15 @@ fn every_rule_of_the_grammar_says_what_it_expects() {
     assert_error("!= stencil pointed(dim=1, depth=1) :: a", 27, "Expected 'along=' or 'free' but found 'depth'");
     assert_error("!= access pointed(dim=1, depth=1) :: a", 24, "Expected ')' but found ','");
     assert_error("!= stencil pointed(depth=1) :: a", 20, "Expected 'along=', 'dim=' or 'free' but found 'depth'");
-    let twice = "Expected 'along=', 'free' or 'nonpointed' but found 'depth'";
-    assert_error("!= stencil centered(depth=1, dim=1, depth=2) :: a", 37, twice);
+    let repeated_attribute = "Expected 'along=', 'free' or 'nonpointed' but found 'depth'";
+    assert_error("!= stencil centered(depth=1, dim=1, depth=2) :: a", 37, repeated_attribute);
     assert_error("!= stencil forward(depth=0, dim=1) :: a", 26, "Expected a positive integer but found '0'");
     assert_error("!= stencil pointed(dim=0) :: a", 24, "Expected a positive integer but found '0'");
     let large = "Expected an integer of at most 9223372036854775807 but found '99999999999999999999'";
     assert_error("!= stencil pointed(dim=99999999999999999999) :: a", 24, large);
-    let twice = "Expected a region (this kind of modifier is already present) but found";
-    assert_error("!= stencil atMost, atLeast, pointed(dim=1) :: a", 20, &format!("{twice} 'atLeast'"));
-    assert_error("!= stencil readOnce readonce pointed(dim=1) :: a", 21, &format!("{twice} 'readonce'"));
+    let repeated_modifier = "Expected a region (this kind of modifier is already present) but found";
+    assert_error("!= stencil atMost, atLeast, pointed(dim=1) :: a", 20, &format!("{repeated_modifier} 'atLeast'"));
+    assert_error("!= stencil readOnce readonce pointed(dim=1) :: a", 21, &format!("{repeated_modifier} 'readonce'"));
     assert_error("!= stencil pointed(dim=1) * atMost :: a", 29, "Expected a region but found 'atMost'");
     let constant = "Expected 'pointed', 'forward', 'backward', 'centered', 'shifted' or 'fixed' but found 'foward'";
     assert_error("!= stencil foward(depth=1, dim=1) :: a", 12, constant);
@@ -128,10 +128,10 @@ fn shifts_and_fixed_indices_say_by_and_at_what() {
     assert_error("!= stencil shifted(by=two, dim=1) :: a", 23, "Expected an integer other than 0 but found 'two'");
     assert_error("!= stencil shifted(by=-, dim=1) :: a", 23, "Expected an integer other than 0 but found '-'");
     assert_error("!= stencil shifted(by=2, depth=0, dim=1) :: a", 32, "Expected a positive integer but found '0'");
-    let holed = "Expected 'along=', 'depth=' or 'free' but found 'nonpointed'";
-    assert_error("!= stencil shifted(by=2, dim=1, nonpointed) :: a", 33, holed);
-    let twice = "Expected 'along=', 'depth=', 'dim=' or 'free' but found 'by'";
-    assert_error("!= stencil shifted(by=2, by=3, dim=1) :: a", 26, twice);
+    let nonpointed_message = "Expected 'along=', 'depth=' or 'free' but found 'nonpointed'";
+    assert_error("!= stencil shifted(by=2, dim=1, nonpointed) :: a", 33, nonpointed_message);
+    let repeated_attribute = "Expected 'along=', 'depth=', 'dim=' or 'free' but found 'by'";
+    assert_error("!= stencil shifted(by=2, by=3, dim=1) :: a", 26, repeated_attribute);
     assert_error("!= stencil fixed(at=1) :: a", 22, "Expected ',' and 'dim=' but found ')'");
     assert_error("!= stencil fixed(at=, dim=1) :: a", 21, "Expected an integer or a name but found ','");
     assert_error("!= stencil fixed(at=n-m, dim=1) :: a", 23, "Expected a positive integer but found 'm'");
@@ -150,8 +150,8 @@ fn shifts_and_fixed_indices_say_by_and_at_what() {
 fn errors_in_continued_specifications_are_located_on_their_line() {
     let source = "!= stencil readOnce, &\n  != & pointed(dim=1)* &\n  != &  pointed(dim=x) :: a\n";
     assert_eq!(error(source), (3, 21, "Expected a positive integer but found 'x'".to_owned()));
-    let lonely = "Expected a comment with the same marker and '&' on the next line but found none".to_owned();
-    assert_eq!(error("!= stencil readOnce, &\n!> & pointed(dim=1) :: a\n"), (1, 22, lonely));
+    let message = "Expected a comment with the same marker and '&' on the next line but found none".to_owned();
+    assert_eq!(error("!= stencil readOnce, &\n!> & pointed(dim=1) :: a\n"), (1, 22, message));
     assert_eq!(error("  != stencil readOnce, pointed(dim=1 + &\n  != &").1, 38);
 }
 

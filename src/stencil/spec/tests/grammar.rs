@@ -30,7 +30,9 @@ fn grammar_tokens() -> Vec<String> {
         } else if first == '"' {
             rest[1..].find('"').expect("a closed terminal") + 2
         } else {
-            rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '-').unwrap_or(rest.len()).max(1)
+            rest.find(|character: char| !character.is_ascii_alphanumeric() && character != '-')
+                .unwrap_or(rest.len())
+                .max(1)
         };
         tokens.push(rest[..length].to_owned());
         rest = rest[length..].trim_start();
@@ -110,7 +112,7 @@ impl Generator<'_> {
                 let rule = self.rules.get(name).unwrap_or_else(|| panic!("rule {name}"));
                 let mut inner = Vec::new();
                 self.derive(rule, depth + 1, &mut inner);
-                if name.chars().all(|c| c.is_ascii_uppercase()) {
+                if name.chars().all(|character| character.is_ascii_uppercase()) {
                     tokens.push(inner.concat())
                 } else {
                     tokens.append(&mut inner)
@@ -120,8 +122,8 @@ impl Generator<'_> {
             Expression::Choice(alternatives) => {
                 // The alternatives that do not recurse come last.
                 let first = if depth > 12 { alternatives.len() - 1 } else { 0 };
-                let at = first + self.below(alternatives.len() - first);
-                self.derive(&alternatives[at], depth, tokens);
+                let choice = first + self.below(alternatives.len() - first);
+                self.derive(&alternatives[choice], depth, tokens);
             }
             Expression::Optional(inner) => {
                 if self.below(2) == 0 {
@@ -131,15 +133,15 @@ impl Generator<'_> {
             Expression::Interleaved(parts) => {
                 let mut derived = Vec::new();
                 for part in parts {
-                    let mut own = Vec::new();
-                    self.derive(part, depth, &mut own);
-                    let at = self.below(derived.len() + 1);
-                    derived.insert(at, own);
+                    let mut part_tokens = Vec::new();
+                    self.derive(part, depth, &mut part_tokens);
+                    let position = self.below(derived.len() + 1);
+                    derived.insert(position, part_tokens);
                 }
-                derived.retain(|own| !own.is_empty());
-                for (at, own) in derived.into_iter().enumerate() {
-                    tokens.extend((at > 0 && self.below(2) == 0).then(|| ",".to_owned()));
-                    tokens.extend(own);
+                derived.retain(|part_tokens| !part_tokens.is_empty());
+                for (position, part_tokens) in derived.into_iter().enumerate() {
+                    tokens.extend((position > 0 && self.below(2) == 0).then(|| ",".to_owned()));
+                    tokens.extend(part_tokens);
                 }
             }
             Expression::Repeated(inner) => {
@@ -155,9 +157,11 @@ impl Generator<'_> {
     fn spell(&mut self, tokens: &[String]) -> String {
         let mut text = String::new();
         for token in tokens {
-            let is_word = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric() || c == '_');
-            let needed = is_word(text.chars().last()) && is_word(token.chars().next());
-            text.push_str(&" ".repeat(usize::from(needed) + self.below(2)));
+            let is_word = |character: Option<char>| {
+                character.is_some_and(|character| character.is_ascii_alphanumeric() || character == '_')
+            };
+            let needs_blank = is_word(text.chars().last()) && is_word(token.chars().next());
+            text.push_str(&" ".repeat(usize::from(needs_blank) + self.below(2)));
             let capital = self.below(4) == 0;
             text.push_str(&if capital { token.to_ascii_uppercase() } else { token.clone() });
         }
@@ -178,12 +182,14 @@ fn sentences_of_the_grammar_are_read_and_broken_ones_refused_inside_the_line() {
         let text = generator.spell(&tokens);
         parse(text.as_bytes()).unwrap_or_else(|error| panic!("{text}\n{error} at {}", error.offset));
         read += 1;
-        let at = generator.below(tokens.len());
+        let position = generator.below(tokens.len());
         match generator.below(3) {
-            0 => drop(tokens.remove(at)),
-            1 => tokens
-                .insert(at, ["::", "(", ")", "+", "*", "=", "%", "0", "depth", "?"][generator.below(10)].to_owned()),
-            _ => tokens.truncate(at),
+            0 => drop(tokens.remove(position)),
+            1 => tokens.insert(
+                position,
+                ["::", "(", ")", "+", "*", "=", "%", "0", "depth", "?"][generator.below(10)].to_owned(),
+            ),
+            _ => tokens.truncate(position),
         }
         let broken = generator.spell(&tokens);
         if let Err(error) = parse(broken.as_bytes()) {

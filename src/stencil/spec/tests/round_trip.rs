@@ -27,11 +27,11 @@ fn without_places(line: SpecificationLine) -> SpecificationLine {
 fn placeless(region: Region) -> Region {
     match region {
         Region::Constant(constant) => {
-            let placeless = match constant.index_name() {
+            let placeless_constant = match constant.index_name() {
                 Some(name) => RegionConstant::named(SpelledName::new(name.text.clone()), constant.dimension(), 0),
                 None => RegionConstant::new(constant.interval(), constant.dimension(), 0),
             };
-            Region::Constant(placeless.expect("it was one before"))
+            Region::Constant(placeless_constant.expect("it was one before"))
         }
         Region::Variable(name) => Region::Variable(SpelledName::new(name.text)),
         Region::Sum(operands) => Region::Sum(operands.into_iter().map(placeless).collect()),
@@ -64,8 +64,8 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
     let offsets = prop_oneof![
         Just(Interval::ORIGIN),
         (bounds, any::<bool>()).prop_map(|((lower, upper), zero)| Interval::new(lower, upper, zero).expect("valid")),
-        (1i64..100, 0i64..9).prop_map(|(by, depth)| Interval::shifted(by, depth).expect("valid")),
-        (1i64..100, 0i64..9).prop_map(|(by, depth)| Interval::shifted(-by, depth).expect("valid")),
+        (1i64..100, 0i64..9).prop_map(|(shift, depth)| Interval::shifted(shift, depth).expect("valid")),
+        (1i64..100, 0i64..9).prop_map(|(shift, depth)| Interval::shifted(-shift, depth).expect("valid")),
     ];
     let direction = prop_oneof![
         3 => Just(Direction::Usual),

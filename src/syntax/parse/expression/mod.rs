@@ -81,15 +81,15 @@ fn operation<'i>(
 ) -> Parsed<'i, Expression> {
     let mut waiting = Stack::new();
     let mut start = input;
-    let mut known = first;
+    let mut parsed_operand = first;
     loop {
         let inner_floor = match waiting.last() {
             None => floor,
             Some(PendingOperator::Unary { floor, .. }) => *floor,
             Some(PendingOperator::Binary { level, .. }) => level + 1,
         };
-        let (rest, value) = match known.take() {
-            Some(known) => known,
+        let (rest, value) = match parsed_operand.take() {
+            Some(operand) => operand,
             None => {
                 if let Some((operator, floor, after)) = prefix_operator(cx, start, inner_floor) {
                     cx.descend(start)?;

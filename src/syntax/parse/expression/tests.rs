@@ -17,8 +17,8 @@ fn understood(text: &str) -> String {
             let tree = expression_text(&value, &cx.names.borrow(), Style::Bracketed);
             if rest.is_empty() { tree } else { format!("{tree} then {}", String::from_utf8_lossy(rest)) }
         }
-        Err(nom::Err::Error(trouble) | nom::Err::Failure(trouble)) => {
-            let ParserError { remaining, expected } = trouble;
+        Err(nom::Err::Error(error) | nom::Err::Failure(error)) => {
+            let ParserError { remaining, expected } = error;
             format!("expected {expected} at {}", text.len() - remaining)
         }
         Err(nom::Err::Incomplete(_)) => "incomplete".to_string(),
@@ -181,15 +181,17 @@ fn lone_operands_leave_slashes_alone() {
 
 #[test]
 fn spans_exclude_the_blank_after_a_name() {
-    let span = with_cooked(SourceForm::Free, "a+bc then", |cx, input| expression(cx, input).map(|(_, e)| e.span).ok());
+    let span = with_cooked(SourceForm::Free, "a+bc then", |cx, input| {
+        expression(cx, input).map(|(_, expression)| expression.span).ok()
+    });
     assert_eq!(span, Some(Span::new(0, 4)));
 }
 
 #[test]
 fn depth_is_bounded_and_length_is_not() {
     let _limit = timeout::time_limit();
-    let deep = format!("{}a{}", "(".repeat(20_000), ")".repeat(20_000));
-    assert_eq!(understood(&deep), "expected at most 200 nested parentheses at 201");
+    let nested_text = format!("{}a{}", "(".repeat(20_000), ")".repeat(20_000));
+    assert_eq!(understood(&nested_text), "expected at most 200 nested parentheses at 201");
     assert_eq!(understood(&"-".repeat(20_000)), "expected at most 200 nested parentheses at 200");
     assert_eq!(understood(&".not.".repeat(20_000)), "expected at most 200 nested parentheses at 1000");
     let climbing = "x.o.a.eqv.b.or.c.and.d==e//f+g*h**(".repeat(300);

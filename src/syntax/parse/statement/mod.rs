@@ -121,9 +121,10 @@ fn after_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Op
 
 /// Parses a statement if its leading keyword begins an executable statement or a construct.
 fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
-    leads(*input.first()?).iter().find_map(|(words, fits, parser)| {
+    leads(*input.first()?).iter().find_map(|(words, accepts_rest, parser)| {
         let rest = after_keyword(cx, words, input)?;
-        fits(rest).then(|| if cx.leaves_out_actions() && *words != "block" { left_out(rest) } else { parser(cx, rest) })
+        accepts_rest(rest)
+            .then(|| if cx.leaves_out_actions() && *words != "block" { left_out(rest) } else { parser(cx, rest) })
     })
 }
 
@@ -157,9 +158,7 @@ pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement
     } else {
         match complete(cx, rest) {
             Ok((_, kind)) => kind,
-            Err(nom::Err::Error(trouble) | nom::Err::Failure(trouble)) => {
-                StatementKind::Unparsed(sentence(input, trouble))
-            }
+            Err(nom::Err::Error(error) | nom::Err::Failure(error)) => StatementKind::Unparsed(sentence(input, error)),
             Err(nom::Err::Incomplete(_)) => StatementKind::Unparsed("Expected more text".to_string()),
         }
     };
@@ -179,7 +178,7 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     let parsed = declaration_by_macro(cx, input)
         .or_else(|| keyword_statement(cx, input))
         .or_else(|| match end_ahead(cx, input)? {
-            (_, Some(of)) if cx.leaves_out_actions() && ends_action(of) => Some(left_out(input)),
+            (_, Some(end_kind)) if cx.leaves_out_actions() && ends_action(end_kind) => Some(left_out(input)),
             _ => Some(end_statement(cx, input)),
         })
         .or_else(|| specification_statement(cx, input));
@@ -189,24 +188,24 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     };
     match parsed {
         // Without blanks a macro may begin like a keyword: `ALLOCATE_CHECKED(x)`.
-        Err(trouble) if cx.fixed_form() && cx.preprocessed() && has_macro_name(input) => {
-            macro_statement(cx, input).map_err(|_| trouble)
+        Err(error) if cx.fixed_form() && cx.preprocessed() && has_macro_name(input) => {
+            macro_statement(cx, input).map_err(|_| error)
         }
         parsed => parsed,
     }
 }
 
 /// Returns whether this kind of END closes an executable construct that is skipped when only declarations are parsed.
-fn ends_action(of: EndOf) -> bool {
+fn ends_action(end_kind: EndOf) -> bool {
     use EndOf::*;
-    matches!(of, If | Do | Select | Where | Forall | Associate | Critical | Team)
+    matches!(end_kind, If | Do | Select | Where | Forall | Associate | Critical | Team)
 }
 
 /// Returns whether a fixed-form statement is `parameter x = 1`. Only the blank in the source distinguishes it from an
 /// assignment to `parameterx`.
 fn is_parameter_without_brackets(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some(name) = input.strip_prefix(b"parameter") else { return false };
-    let gap = |at: u32| cx.source.span(at - 1, at).end < cx.source.span(at, at + 1).start;
+    let gap = |offset: u32| cx.source.span(offset - 1, offset).end < cx.source.span(offset, offset + 1).start;
     name.first().is_some_and(u8::is_ascii_alphabetic) && gap(cx.offset(name))
 }
 
@@ -242,11 +241,11 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
         Ok((rest, name)) if matches!(rest.first(), None | Some(b'(')) => (rest, name),
         _ => return fail(input, "a statement"),
     };
-    let written = cx.source.texts.bytes(name.span);
+    let spelling = cx.source.texts.bytes(name.span);
     let length = word_length(input);
-    let contiguous = written.len() == length;
-    let capitals = !cx.fixed_form() && written.len() > 2 && !written.iter().any(u8::is_ascii_lowercase);
-    if !contiguous || !(cx.preprocessed() || capitals || written.starts_with(b"__")) {
+    let contiguous = spelling.len() == length;
+    let capitals = !cx.fixed_form() && spelling.len() > 2 && !spelling.iter().any(u8::is_ascii_lowercase);
+    if !contiguous || !(cx.preprocessed() || capitals || spelling.starts_with(b"__")) {
         return fail(input, "a statement");
     }
     if rest.is_empty() {
@@ -258,9 +257,9 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 }
 
 /// Formats a parse error as a message that names the expected text and its position.
-fn sentence(input: Input<'_>, trouble: ParserError) -> String {
+fn sentence(input: Input<'_>, error: ParserError) -> String {
     const SHOWN: usize = 20;
-    let ParserError { remaining, expected } = trouble;
+    let ParserError { remaining, expected } = error;
     let rest = &input[input.len() - remaining.min(input.len())..];
     let expected = match expected {
         symbol if !symbol.bytes().any(|byte| byte.is_ascii_alphabetic()) => format!("'{symbol}'"),
@@ -269,9 +268,9 @@ fn sentence(input: Input<'_>, trouble: ParserError) -> String {
     if rest.is_empty() {
         return format!("Expected {expected} at the end of the statement");
     }
-    let shown = String::from_utf8_lossy(&rest[..rest.len().min(SHOWN)]);
+    let excerpt = String::from_utf8_lossy(&rest[..rest.len().min(SHOWN)]);
     let dots = if rest.len() > SHOWN { "…" } else { "" };
-    format!("Expected {expected} at '{shown}{dots}'")
+    format!("Expected {expected} at '{excerpt}{dots}'")
 }
 
 #[cfg(test)]

@@ -101,20 +101,21 @@ fn a_parse_failure_has_a_location() {
             ("a=1)+this_goes_on_and_on_and_on", "Expected the end of the statement at ')+this_goes_on_and_o…'"),
         ],
     );
-    let deep = format!("{}a=1", "if(a)".repeat(5_000));
-    assert!(outline_of(&cooked(SourceForm::Free, &deep)).starts_with("Expected at most 200"));
+    let nested_text = format!("{}a=1", "if(a)".repeat(5_000));
+    assert!(outline_of(&cooked(SourceForm::Free, &nested_text)).starts_with("Expected at most 200"));
 }
 
 /// Builds a prescanned file with the single statement `source`. The cooked text is `source` in lower case, without
 /// blanks in fixed form.
 fn written(path: &str, form: SourceForm, source: &str) -> Prescanned {
-    let kept: Vec<usize> =
-        (0..source.len()).filter(|&at| form == SourceForm::Free || source.as_bytes()[at] != b' ').collect();
-    let text: String = kept.iter().map(|&at| char::from(source.as_bytes()[at]).to_ascii_lowercase()).collect();
+    let retained_offsets: Vec<usize> =
+        (0..source.len()).filter(|&offset| form == SourceForm::Free || source.as_bytes()[offset] != b' ').collect();
+    let text: String =
+        retained_offsets.iter().map(|&offset| char::from(source.as_bytes()[offset]).to_ascii_lowercase()).collect();
     let mut prescanned = cooked(form, &text);
     prescanned.is_preprocessed = is_preprocessed(path.as_ref(), source.as_bytes());
     prescanned.texts = SourceTexts::new(path, source.as_bytes().to_vec());
-    prescanned.origins = kept.iter().map(|&at| at as u32).collect();
+    prescanned.origins = retained_offsets.iter().map(|&offset| offset as u32).collect();
     prescanned.statements[0].span = Span::new(0, source.len() as u32);
     prescanned
 }
